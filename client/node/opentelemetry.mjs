@@ -4,9 +4,9 @@
 //  The names and attributes are those of the semantic conventions for messaging. This module needs
 //  the package @opentelemetry/api, and uses the global tracer provider.
 
-import api from "@opentelemetry/api";
+import * as api from "@opentelemetry/api";
 
-import { Later, tell } from "./lib/errors.mjs";
+import { Later, isError, tell } from "./lib/errors.mjs";
 import { addHook } from "./lib/hooks.mjs";
 import { findTrace, isTrace, runTraced } from "./lib/trace.mjs";
 
@@ -38,10 +38,10 @@ function findParent() {
 
 function noteError(span, error) {
     if (error instanceof Later) return span.setAttribute("stint.deferred", true);
-    const isError = error instanceof Error;
-    span.recordException(isError ? error : tell(error));
-    span.setAttribute("error.type", isError ? error.name : "_OTHER");
-    return span.setStatus({ code: SpanStatusCode.ERROR, message: isError ? error.message : "" });
+    const { name, message } = isError(error) ? error : { name: "_OTHER", message: "" };
+    span.recordException(isError(error) ? error : tell(error));
+    span.setAttribute("error.type", name);
+    return span.setStatus({ code: SpanStatusCode.ERROR, message });
 }
 
 //  Runs work (span) in a span, which is also the parent of the tasks that the work pushes.
@@ -101,8 +101,12 @@ function traceStep(name, next) {
 }
 
 //  Makes each push, attempt and step of this process a span. Returns the function that ends this.
-export function instrument() {
+function addHooks() {
     const removers =
         [addHook("push", tracePush), addHook("attempt", traceAttempt), addHook("step", traceStep)];
     return () => removers.forEach((remove) => remove());
 }
+
+//  Under Jest, the hooks belong to the copy of the package that `require` loads (lib/jest.cjs).
+export const instrument =
+    import.meta.jest?.requireActual("./opentelemetry.cjs").instrument ?? addHooks;

@@ -10,11 +10,10 @@
 //  App pushes and serves functions by name, and inPlace runs them in tests. README.md has an
 //  introduction, and stint.d.mts describes everything.
 
-export { App } from "./lib/app.mjs";
-export { Client } from "./lib/client.mjs";
-export { current } from "./lib/dispatch.mjs";
-export { Failed, Later, Refused, TimedOut } from "./lib/errors.mjs";
-export { aroundAttempt, aroundPush } from "./lib/hooks.mjs";
-export { inPlace } from "./lib/in_place.mjs";
-export { Payload } from "./lib/payload.mjs";
-export { serve } from "./lib/worker/serve.mjs";
+import * as own from "./lib/exports.mjs";
+
+//  Under Jest, `import` must return the same copy of the package as `require` (lib/jest.cjs).
+export const {
+    App, Client, Failed, Later, Payload, Refused, TimedOut, aroundAttempt, aroundPush, current,
+    inPlace, serve,
+} = import.meta.jest?.requireActual("./stint.cjs") ?? own;

@@ -4,8 +4,9 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+
+import { sleep } from "./lib/signals.mjs";
 
 //  Only the package with the programs has this file.
 const BUNDLED = fileURLToPath(new URL("programs/bin/stint-broker", import.meta.url));

@@ -10,6 +10,7 @@ import { Branches, NONE, SOME, scopes } from "./branches.mjs";
 import { Later, blame } from "./errors.mjs";
 import { checkName } from "./names.mjs";
 import { random } from "./producers.mjs";
+import { monotonic } from "./timers.mjs";
 import { Turns } from "./turns.mjs";
 
 const GRACE = 500; //  Milliseconds in which another branch can begin a step
@@ -51,7 +52,7 @@ export class Attempt {
     //  not known to have other work. Both durations are milliseconds.
     constructor(suspend, { timeLimit, unsure = Infinity }) {
         [this.#suspend, this.#unsure] = [suspend, unsure];
-        this.#deadline = timeLimit ? performance.now() + 0.75 * timeLimit : Infinity;
+        this.#deadline = timeLimit ? monotonic() + 0.75 * timeLimit : Infinity;
     }
 
     get signal() {
@@ -181,7 +182,7 @@ export class Attempt {
     //  Notes that a wait was opened, or has ended.
     noteWait(ended) {
         this.#grace = ended ? GRACE_AFTER_RACE : GRACE;
-        this.#active = performance.now();
+        this.#active = monotonic();
     }
 
     //  Ends the attempt, and never returns to the step, nor to those around it.
@@ -209,7 +210,7 @@ export class Attempt {
 
     #forget(step) {
         this.#begun.delete(step);
-        this.#active = performance.now();
+        this.#active = monotonic();
         this.turns.drop(step);
     }
 
@@ -236,7 +237,7 @@ export class Attempt {
         }
         if (!waiting.length || [...this.#begun].some((step) => !blocked.has(step))) return Infinity;
         const due = this.#over ? 0 : this.#endOfGrace([this.#scope, ...new Set(outer)]);
-        if (performance.now() < due) return due;
+        if (monotonic() < due) return due;
         this.#leaveFor(waiting);
         return Infinity;
     }

@@ -7,6 +7,7 @@ import { BATCH as BATCH_OPTIONS } from "./options.mjs";
 import { BATCH, QUERY } from "./protocol.mjs";
 import { sleep } from "./signals.mjs";
 import { readLimit, readTerms } from "./terms.mjs";
+import { monotonic } from "./timers.mjs";
 
 const LOOK = 200; //  Milliseconds between two queries while wait is called
 const ANSWER = 1000; //  Milliseconds that the last of these queries has at least
@@ -76,10 +77,10 @@ export class Batch {
     async wait(options = {}) {
         const { until, signal } = readLimit(options);
         for (;;) {
-            const timeout = Math.max(until - performance.now(), ANSWER);
+            const timeout = Math.max(until - monotonic(), ANSWER);
             const batch = await this.show({ timeout, signal });
             if (batch.complete || batch.aborted) return batch;
-            if (performance.now() > until)
+            if (monotonic() > until)
                 throw new TimedOut(`batch ${this.name} is not complete: ` +
                     `${batch.done} of ${batch.pushed} tasks are done`, { sent: true });
             await sleep(LOOK, signal);

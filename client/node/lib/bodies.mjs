@@ -1,6 +1,8 @@
 //  bodies: payloads and results, from what the user gives to the frames of a message
 //  SPDX-License-Identifier: MPL-2.0
 
+import { types } from "node:util";
+
 import { BODY_MOST, LIST_MOST } from "./protocol.mjs";
 
 const INLINE = 4096; //  Bytes of a body that needs no frame of its own
@@ -13,7 +15,7 @@ const EMPTY = Buffer.alloc(0);
 
 function describe(value) {
     if (value === undefined) return "undefined";
-    if (value instanceof Promise) return "a Promise, which needs an await";
+    if (types.isPromise(value)) return "a Promise, which needs an await";
     if (typeof value === "function") return "a function";
     if (typeof value === "object") return `an object of ${value.constructor?.name ?? "no class"}`;
     return `the ${typeof value} ${String(value)}`;
@@ -27,7 +29,7 @@ export function toBytes(value, what) {
     else if (value === null) bytes = EMPTY;
     else if (ArrayBuffer.isView(value))
         bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-    else if (value instanceof ArrayBuffer) bytes = Buffer.from(value);
+    else if (types.isArrayBuffer(value)) bytes = Buffer.from(value);
     else throw new TypeError(`${what} is ${describe(value)}; it must be a string or bytes: ` +
         "use String (value), or JSON.stringify (value)");
     if (bytes.length > BODY_MOST)

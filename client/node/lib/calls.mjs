@@ -4,7 +4,10 @@
 //  A flow is a call with other calls among its arguments. Its payload has null in their places,
 //  and the list "inputs" says whose result belongs where.
 
+import { types } from "node:util";
+
 import { HEADER, countFitting, toBytes } from "./bodies.mjs";
+import { isError } from "./errors.mjs";
 import { pack } from "./msgpack.mjs";
 import { warn } from "./options.mjs";
 import { random } from "./producers.mjs";
@@ -13,7 +16,7 @@ import { readTerms, toTermName } from "./terms.mjs";
 import { head } from "./text.mjs";
 
 const MARK = `stint-input-${random()}-`; //  Stands for a result while the places are looked for
-const LOST = [Map, Set, Error, RegExp]; //  JSON makes {} of them
+const LOST = [types.isMap, types.isSet, isError, types.isRegExp]; //  JSON makes {} of them
 
 let serials = 0;
 
@@ -28,21 +31,22 @@ export class Known {
     }
 }
 
+const isLost = (value) => value instanceof Call || LOST.some((is) => is(value));
+
 //  Returns the name of a value that JSON would change into another one without a word.
 export function findLoss(value, converted) {
     if (typeof converted === "number") return Number.isFinite(converted) ? undefined : converted;
     if (["function", "symbol", "bigint"].includes(typeof converted)) return `a ${typeof converted}`;
     if (typeof value !== "object" || value === null) return undefined;
-    if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return "bytes";
-    if (value instanceof Promise) return "a Promise, which needs an await,";
-    if (value instanceof Date && converted === null) return "an invalid Date";
+    if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return "bytes";
+    if (types.isPromise(value)) return "a Promise, which needs an await,";
+    if (types.isDate(value) && converted === null) return "an invalid Date";
     if (typeof converted !== "object" || converted === null || Array.isArray(converted))
         return undefined;
-    const kinds = [...LOST, Call];
     //  Iterators, a Response and others keep their content where JSON cannot see it
     const tag = converted[Symbol.toStringTag];
     const hides = (tag || converted[Symbol.iterator]) && Object.keys(converted).length === 0;
-    if (!hides && !kinds.some((one) => converted instanceof one)) return undefined;
+    if (!hides && !isLost(converted)) return undefined;
     const name = tag ?? value.constructor?.name;
     return `${/^[AEIO]/.test(name) ? "an" : "a"} ${name}`;
 }
@@ -51,7 +55,7 @@ export function findLoss(value, converted) {
 //  values often travel unread, as the Response of a function that only calls fetch.
 const mayBeUnread = (value, converted) =>
     typeof value === "object" && typeof converted === "object" && !ArrayBuffer.isView(value) &&
-    ![...LOST, ArrayBuffer, Promise, Call].some((kind) => converted instanceof kind);
+    ![isLost, types.isArrayBuffer, types.isPromise].some((is) => is(converted));
 
 //  Returns a value as JSON, or throws a TypeError. `mark` replaces calls and handles. `part` names
 //  the arguments or the result of a function, where a value that may be unread gets only a warning.

@@ -13,6 +13,7 @@ import { pack } from "./msgpack.mjs";
 import { checkName } from "./names.mjs";
 import { BATCH, RETRY } from "./protocol.mjs";
 import { readTerms } from "./terms.mjs";
+import { monotonic } from "./timers.mjs";
 import { escapeBytes, fromRecord, toRecord, unescapeBytes } from "./values.mjs";
 
 const CHUNK = 1000; //  Tasks in a push
@@ -128,7 +129,7 @@ export class Children {
             const [rest, items] = [this.#bodies.slice(k, k + CHUNK), this.#items(k, k + CHUNK)];
             const sizes = hasCalls ? items.map(([, terms]) => pack(terms).length) : [];
             const count = countFitting(rest, v || CHUNK, sizes);
-            const where = [{ b, k }, { until: performance.now() + PUSHING }];
+            const where = [{ b, k }, { until: monotonic() + PUSHING }];
             if (hasCalls) await producers.pushEach(this.group, items.slice(0, count), ...where);
             else await producers.push(this.group, rest.slice(0, count), this.#terms, ...where);
             k += count;

@@ -1,6 +1,8 @@
 //  errors: what a call of this package throws, besides TypeError and RangeError
 //  SPDX-License-Identifier: MPL-2.0
 
+import { types } from "node:util";
+
 import { toSpan } from "./terms.mjs";
 import { show } from "./text.mjs";
 
@@ -46,6 +48,9 @@ const OWN = [Refused, Failed, TimedOut, Later];
 for (const own of OWN)
     Object.defineProperty(own.prototype, "name", { value: own.name, configurable: true });
 
+//  Under Jest, the errors of Node's own modules are of another context, with another class Error.
+export const isError = (value) => value instanceof Error || types.isNativeError(value);
+
 const CAUSES_MOST = 8;
 const KINDS = { Refused, TimedOut, Later, TypeError, RangeError };
 
@@ -76,7 +81,7 @@ const blamed = new WeakMap(); //  By error: the step that has failed an attempt 
 //  Later, `step` has the names of the steps to repeat.
 export function blame(thrown, step) {
     if (!step) return thrown;
-    const error = thrown instanceof Error ? thrown : new Error(tell(thrown));
+    const error = isError(thrown) ? thrown : new Error(tell(thrown));
     blamed.set(error, step);
     return error;
 }

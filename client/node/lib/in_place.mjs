@@ -19,6 +19,7 @@ import { Rehearsal } from "./rehearsal.mjs";
 import { sleep } from "./signals.mjs";
 import { readLimit } from "./terms.mjs";
 import { show } from "./text.mjs";
+import { monotonic } from "./timers.mjs";
 import { findTrace, joinTrace } from "./trace.mjs";
 import { toMessage } from "./values.mjs";
 import { judge } from "./worker/ends.mjs";
@@ -291,7 +292,7 @@ class Place {
             if (task) await this.#attempt(task);
             else if ((own || !isBusy) && jumps < JUMPS_MOST && this.#jump()) jumps++;
             else if (!isBusy) throw new TimedOut(`${late}, and nothing in place can change that`);
-            else if (performance.now() > until) throw new TimedOut(`${late} in time`);
+            else if (monotonic() > until) throw new TimedOut(`${late} in time`);
             else await sleep(PAUSE, signal);
         }
         await this.#run();

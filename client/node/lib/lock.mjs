@@ -8,6 +8,7 @@ import { findInside, runInside } from "./inside.mjs";
 import { warn } from "./options.mjs";
 import { onAbort } from "./signals.mjs";
 import { startThread } from "./thread.mjs";
+import { clearTimeout, monotonic, setTimeout } from "./timers.mjs";
 
 const LONG = 10_000; //  Milliseconds until a program is told that it waits for its own lock
 
@@ -153,7 +154,7 @@ export class Locks {
     //  Sets the value of a lock that this client holds.
     async put(id, value, { until, signal }) {
         signal?.throwIfAborted();
-        await this.#call(id, { put: { value, timeout: until - performance.now() } });
+        await this.#call(id, { put: { value, timeout: until - monotonic() } });
     }
 
     //  Releases all locks.

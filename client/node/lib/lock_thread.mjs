@@ -10,6 +10,7 @@ import { Refused, packError } from "./errors.mjs";
 import { random } from "./producers.mjs";
 import { LOCK } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
+import { clearInterval, clearTimeout, monotonic, setInterval, setTimeout } from "./timers.mjs";
 
 const WITHDRAWING = 5000; //  Milliseconds for the message that a client no longer waits
 const RELEASING = 5000; //  Milliseconds for which the user waits until a lock is released
@@ -32,7 +33,7 @@ class Hold {
         const f = { delay, by: `${hostname()}/${process.pid}`.slice(0, 64), ...attempt };
         const fields = { o: "take", c: count, x: wait ? 0 : 1, f, ...this.#own };
         const limit = {
-            until: performance.now() + timeout,
+            until: monotonic() + timeout,
             signal: this.#ended.signal,
             pending: `the lock ${this.#own.n} has not become free`,
         };
@@ -47,7 +48,7 @@ class Hold {
     }
 
     #withdraw() {
-        const limit = { until: performance.now() + WITHDRAWING };
+        const limit = { until: monotonic() + WITHDRAWING };
         this.#requests.ask(LOCK, { o: "release", ...this.#own }, limit).catch(() => {});
     }
 
@@ -59,7 +60,7 @@ class Hold {
         this.#requests.ask(LOCK, { o: "keep", i, ...this.#own }, { signal })
             .catch((error) => signal.aborted || this.#lose(error));
         this.#clock = setInterval(() => {
-            if (performance.now() > this.#requests.known + this.#requests.patience + delay / 2)
+            if (monotonic() > this.#requests.known + this.#requests.patience + delay / 2)
                 this.#lose(new Refused(`the lock is lost: ${this.#requests.explain()}`));
         }, 100);
     }
@@ -74,7 +75,7 @@ class Hold {
     //  be faster than "keep", and the lock would seem to be lost.
     async put({ value, timeout }) {
         const fields = { o: "put", i: this.token, n: this.#own.n, f: { value } };
-        await this.#requests.ask(LOCK, fields, { until: performance.now() + timeout });
+        await this.#requests.ask(LOCK, fields, { until: monotonic() + timeout });
     }
 
     //  The result of the user's work does not depend on the release. If the broker is away for

@@ -9,6 +9,7 @@ import { numberTasks } from "./keys.mjs";
 import { random } from "./producers.mjs";
 import { BATCH, CANCEL, COLLECT, DROP, QUERY, STATES } from "./protocol.mjs";
 import { onAbort } from "./signals.mjs";
+import { clearTimeout, monotonic, setTimeout } from "./timers.mjs";
 
 const WINDOW = 4096; //  Tasks on their way
 const CHUNK = 1000; //  Tasks in a push
@@ -193,7 +194,7 @@ class Mapping {
         const clock = setTimeout(() => stop.abort(), CLEANING); //  The broker may be away
         await this.#pushing;
         clearTimeout(clock);
-        const limit = { until: performance.now() + CLEANING };
+        const limit = { until: monotonic() + CLEANING };
         const rest = outcomes.fault || outcomes.k < this.#pushed + outcomes.again;
         try {
             if (!rest) await this.#requests.ask(QUERY, { o: "ping" }, limit);
@@ -219,7 +220,7 @@ export async function sweep(requests, command, selection, limit) {
 
 //  setTimeout ends at once when the time is longer than it can count.
 const startTimer = (action, until) =>
-    setTimeout(action, Math.min(until - performance.now(), 2 ** 31 - 1));
+    setTimeout(action, Math.min(until - monotonic(), 2 ** 31 - 1));
 
 //  Yields the results. The limit applies to the whole map.
 export async function* map(requests, producers, group, payloads, { ordered, terms, limit }) {

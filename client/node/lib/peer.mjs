@@ -14,6 +14,7 @@ import {
     RECONNECT_MS,
 } from "./protocol.mjs";
 import { show } from "./text.mjs";
+import { clearInterval, monotonic, nextTick, setInterval } from "./timers.mjs";
 import { COMMAND, Feeder, MORE, greet, head, listen, ready } from "./zmtp.mjs";
 
 const TICK = 100; //  Milliseconds between two looks at the clock
@@ -54,7 +55,7 @@ export class Peer {
     #standby = ""; //  Text of the last standby, for people
     #fault = ""; //  Why this connection ends, and
     #trouble = ""; //  why the last one has ended
-    #ticked = performance.now();
+    #ticked = monotonic();
     #sent = 0;
     #heard = 0;
     #began = 0;
@@ -69,7 +70,7 @@ export class Peer {
         this.beat = HEARTBEAT_MS; //  Milliseconds between heartbeats
         this.patience = HEARTBEAT_MS * LIVENESS; //  Silence until the broker counts as lost
         if (keyFile) this.#secure(readKey(keyFile, this.endpoint)); //  Throws for a bad key
-        this.#connect(performance.now());
+        this.#connect(monotonic());
         this.clock = setInterval(() => this.tick(), TICK);
     }
 
@@ -81,7 +82,7 @@ export class Peer {
     //  Returns false if this program was busy for so long that it may not have read messages
     //  that have arrived. The silence is then not the fault of the broker.
     tick() {
-        const now = performance.now();
+        const now = monotonic();
         const late = now - this.#ticked > 5 * TICK;
         if (late) this.#heard += now - this.#ticked;
         this.#ticked = now;
@@ -119,7 +120,7 @@ export class Peer {
         };
         const feeder = new Feeder(listen((frames) => this.#take(frames), this.#curve, command));
         socket.on("data", (chunk) => {
-            this.#heard = performance.now();
+            this.#heard = monotonic();
             try {
                 const refused = `it refuses the ${this.#curve ? "key" : "connection"}`;
                 if (!feeder.feed(chunk)) this.#fail(refused);
@@ -153,12 +154,12 @@ export class Peer {
     #lose() {
         [this.#socket, this.ready, this.#trouble] = [undefined, false, this.#fault];
         if (this.#turn()) {
-            this.#connect(performance.now());
+            this.#connect(monotonic());
             return;
         }
         const urgent = this.#standby || this.holdsTasks();
         const failed = urgent ? Math.min(this.#failed, ELECTION_WAITS) : this.#failed;
-        this.#again = performance.now() + backoff(failed);
+        this.#again = monotonic() + backoff(failed);
         if (++this.#failed === FAILURES_SILENT) this.log?.warn(`stint: ${show(this.explain())}`);
     }
 
@@ -200,8 +201,8 @@ export class Peer {
             socket.write(head(this.#curve ? 0 : more, bytes.length));
             socket.write(bytes);
         });
-        process.nextTick(uncork, socket);
-        this.#sent = performance.now();
+        nextTick(uncork, socket);
+        this.#sent = monotonic();
         return true;
     }
 

@@ -81,7 +81,7 @@ export class Producers {
         if (this.#count === PRODUCERS)
             return this.#requests.wait((take) => this.#waiting.add(take), limit);
         this.#count++;
-        return { until: 0 };
+        return { until: -Infinity };
     }
 
     #give(producer) {
@@ -95,7 +95,7 @@ export class Producers {
     async #push(producer, fields, frames, limit) {
         for (;;) {
             if (Date.now() > producer.until) [producer.p, producer.s] = [random(), 1];
-            producer.until = 0; //  After a failure it is unknown which number comes next
+            producer.until = -Infinity; //  After a failure it is unknown which number comes next
             const own = { ...fields, p: producer.p, s: producer.s };
             try {
                 const [answer] = await this.#requests.ask(PUSH, own, { frames, ...limit });

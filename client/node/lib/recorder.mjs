@@ -8,6 +8,7 @@ import { unpackResult } from "./map.mjs";
 import { Producers } from "./producers.mjs";
 import { QUERY, STATES, STEP } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
+import { monotonic } from "./timers.mjs";
 import { fromRecord } from "./values.mjs";
 
 const OLD = { open: "begin", close: "end", watch: "wait", spawn: "children", read: "read",
@@ -52,10 +53,10 @@ export class Recorder {
     //  the answer by name, and `isOld` from an old broker. Throws Refused.
     async ask(fields, body) {
         try {
-            if (performance.now() >= this.#oldUntil) return await this.#ask(fields, body);
+            if (monotonic() >= this.#oldUntil) return await this.#ask(fields, body);
         } catch (error) {
             if (error.message !== "o of a step is unknown") throw error;
-            this.#oldUntil = performance.now() + OLD_FOR;
+            this.#oldUntil = monotonic() + OLD_FOR;
         }
         return { ...await this.#ask(toOld(fields), body), isOld: true };
     }

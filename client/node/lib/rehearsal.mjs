@@ -4,7 +4,7 @@
 //  Waits and backoffs end at once. in_place.mjs overrides the methods that decide this.
 
 import { toBytes } from "./bodies.mjs";
-import { Refused, usedTwice } from "./errors.mjs";
+import { Refused, isError, usedTwice } from "./errors.mjs";
 import { toFailure } from "./failures.mjs";
 import { withValue } from "./recorder.mjs";
 import { fromRecord, toRecord } from "./values.mjs";
@@ -108,7 +108,7 @@ export class Rehearsal {
 
     #tell(name, { first }) {
         const value = this.#values[name];
-        const failure = value instanceof Error ? toFailure(value) : this.#find(name).failure;
+        const failure = isError(value) ? toFailure(value) : this.#find(name).failure;
         if (failure) return { state: "dead", body: failure };
         if (!Object.hasOwn(this.#values, name))
             return { state: this.isWaiting(name) ? "delayed" : "running" };

@@ -4,6 +4,7 @@
 import { toTerms } from "./calls.mjs";
 import { Client, FIND_BATCH, PUSH_EACH } from "./client.mjs";
 import { Failed, Refused } from "./errors.mjs";
+import { queueMicrotask } from "./timers.mjs";
 import { Waiters } from "./waiters.mjs";
 
 //  Tasks whose end an app awaits at the broker, which has room for 16384 by default

@@ -7,6 +7,7 @@ import { Peer, encode } from "./peer.mjs";
 import { COLLECT, ERROR, FULL, LOCK, OUTCOME, QUERY, STEP } from "./protocol.mjs";
 import { onAbort, sleep } from "./signals.mjs";
 import { show } from "./text.mjs";
+import { monotonic } from "./timers.mjs";
 
 //  Requests that the broker keeps for later, and forgets with a client that was silent
 const STANDING = [COLLECT, LOCK];
@@ -67,7 +68,7 @@ export class Requests extends Peer {
 
     tick() {
         const current = super.tick();
-        const now = performance.now();
+        const now = monotonic();
         if (current)
             for (const request of this.#asked.values())
                 if (now > request.until) request.reject(this.#late(request));
@@ -120,7 +121,7 @@ export class Requests extends Peer {
                 throw new Refused(answer.m, { code: "full" });
             if (said === ERROR) throw Object.assign(refusal(answer), { sent });
             if (said !== FULL) return [answer, bodies];
-            if (performance.now() + answer.d > until)
+            if (monotonic() + answer.d > until)
                 throw new TimedOut(advised(answer.m ?? "the broker has no room now"));
             await this.hold(sleep(answer.d, signal));
         }

@@ -4,7 +4,7 @@
 //  A signal gets one listener while calls use it. Node warns about more than ten listeners, and
 //  compares each new one with all others.
 
-import { clearTimeout, setTimeout } from "node:timers";
+import { clearTimeout, setTimeout } from "./timers.mjs";
 
 const waiting = new WeakMap(); //  By signal: the functions to call
 

@@ -4,8 +4,6 @@
 //  This file has the requests of each kind of step (common/PROTOCOL.md). attempt.mjs decides
 //  whether a step may begin or return, and turns.mjs when.
 
-import { clearTimeout, setTimeout } from "node:timers";
-
 import { Attempt, around } from "./attempt.mjs";
 import { Children } from "./children.mjs";
 import { Later, Refused, TimedOut, usedTwice } from "./errors.mjs";
@@ -14,6 +12,7 @@ import { hooks, runHooks } from "./hooks.mjs";
 import { onAbort } from "./signals.mjs";
 import { findBackoff, readFirst, readReceive, readSleep, readStep } from "./step_terms.mjs";
 import { head } from "./text.mjs";
+import { clearTimeout, monotonic, setTimeout } from "./timers.mjs";
 import { fromRecord, toRecord } from "./values.mjs";
 
 const TIMER_MOST = 2 ** 31 - 1; //  Milliseconds; a longer timer would fire at once
@@ -167,7 +166,7 @@ export class Steps {
     //  ago. When its worker is lost, one step of each branch runs twice, as with the question.
     #open(step) {
         const { n, once, attempts } = step;
-        if (once || attempts || this.#names.has(n) || performance.now() > this.#sureUntil ||
+        if (once || attempts || this.#names.has(n) || monotonic() > this.#sureUntil ||
             this.#attempt.signal?.aborted)
             return this.#poll(step, "open", { once });
         this.#names.add(n);
@@ -282,7 +281,7 @@ export class Steps {
     async #request({ n, w, g, scope }, o, options, body) {
         const { task: i, fence } = this.#known;
         if ((this.#unasked.get(n) ?? w) !== w) throw usedTwice();
-        const sent = performance.now();
+        const sent = monotonic();
         this.#names.add(n);
         const asked = this.#recorder.ask({ o, i, n, w, g, f: { fence, ...options } }, body);
         //  A new name has no outcome, so parallel branches need not wait for each other's `open`

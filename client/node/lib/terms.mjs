@@ -8,6 +8,7 @@ import {
     ALIASES, CALL, GROUP_COUNTS, GROUP_PERCENTS, GROUP_RATES, GROUP_SIZES, GROUP_SPANS, TASK,
     TASK_SPANS, misnamed, warn, warnMisnamed,
 } from "./options.mjs";
+import { monotonic } from "./timers.mjs";
 import { parseCount, parseDuration, parsePercent, parseRate, parseSize } from "./units.mjs";
 
 const SPANS = [...TASK_SPANS, ...GROUP_SPANS, "idle"];
@@ -102,5 +103,5 @@ export function readLimit({ timeout, signal, ...others }, usual = Infinity) {
     warnMisnamed(others, CALL);
     const span = timeout ?? usual;
     const longest = span === Infinity ? span : toSpan(span, "timeout");
-    return { until: performance.now() + longest, signal };
+    return { until: monotonic() + longest, signal };
 }

@@ -6,7 +6,7 @@
 //    2. None is delivered while an answer is missing that may bring a lower number.
 //    3. When the broker has ended some wait, all waits are polled before the next delivery.
 
-import { clearTimeout, setImmediate, setTimeout } from "node:timers";
+import { clearTimeout, monotonic, setImmediate, setTimeout } from "./timers.mjs";
 
 const POLL = 100; //  Milliseconds between two polls
 
@@ -60,7 +60,7 @@ export class Turns {
 
     //  Resolves when a step that has got the answer "delayed" should ask again.
     pause(step, { left = Infinity, settled = 0 }, isBackoff) {
-        const now = performance.now();
+        const now = monotonic();
         this.plan();
         return new Promise((poll) =>
             this.#waits.set(step, { poll, due: now + left, asked: now, settled, isBackoff }));
@@ -101,7 +101,7 @@ export class Turns {
 
     //  The answer for one wait tells whether any has ended. A backoff ends only with its time.
     #pollInTime(next) {
-        const [now, waits] = [performance.now(), [...this.#waits.values()]];
+        const [now, waits] = [monotonic(), [...this.#waits.values()]];
         const newest = waits.findLast((wait) => !wait.isBackoff);
         if (newest) newest.due = Math.min(newest.due, newest.asked + POLL);
         if (this.#outcomes.length || this.#poll(({ due }) => due <= now)) return;

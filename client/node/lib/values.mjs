@@ -1,6 +1,8 @@
 //  values: what steps, checkpoints and messages contain: JSON, or bytes after a mark
 //  SPDX-License-Identifier: MPL-2.0
 
+import { types } from "node:util";
+
 import { toBytes } from "./bodies.mjs";
 import { Refused } from "./errors.mjs";
 import { parse, stringify } from "./unrecorded.mjs";
@@ -14,7 +16,7 @@ const SURROGATE = /\xed([\xa0-\xbf])([\x80-\xbf])/g; //  As three bytes, which U
 //  repeat the effect, and fail in the same way. `options` are those of stringify.
 export function toRecord(value, what, options) {
     try {
-        const isBytes = ArrayBuffer.isView(value) || value instanceof ArrayBuffer;
+        const isBytes = ArrayBuffer.isView(value) || types.isArrayBuffer(value);
         const body =
             isBytes ? Buffer.concat([MARK, toBytes(value)]) : stringify(value, what, options);
         return toBytes(body ?? null, what);

@@ -3,10 +3,9 @@
 //
 //  Such a task waits for a deployment without a limit, and so would a caller with a misspelt name.
 
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { TimedOut } from "./errors.mjs";
 import { show } from "./text.mjs";
+import { idle } from "./timers.mjs";
 
 const POLL = 2000; //  Milliseconds
 const POLLS_MOST = 8; //  Waits that the broker is asked about at a time
@@ -40,7 +39,7 @@ export class Waiters {
     async #poll() {
         while ((this.#polling = this.#waits.size > 0)) {
             const before = [...this.#waits];
-            await sleep(POLL, undefined, { ref: false });
+            await idle(POLL);
             const due = before.filter((wait) => this.#waits.has(wait)).slice(0, POLLS_MOST);
             await Promise.allSettled(due.map((wait) => this.#examine(wait)));
         }

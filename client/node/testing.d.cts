@@ -1,0 +1,5 @@
+//  The types of require ("stint/testing")
+//  SPDX-License-Identifier: MPL-2.0
+
+//  @ts-ignore: with "module": "node16", TypeScript assumes that require cannot load an ES module
+export * from "./testing.mjs";
