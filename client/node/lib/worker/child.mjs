@@ -4,6 +4,7 @@
 import { fork } from "node:child_process";
 
 import { packError, unpackError } from "../errors.mjs";
+import { clearTimeout, setTimeout } from "../timers.mjs";
 import { GRACE } from "./ends.mjs";
 import { findStrays, isAlive, sweep } from "./sweep.mjs";
 

@@ -9,6 +9,7 @@ import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
 import { findFile } from "../files.mjs";
+import { clearInterval, setInterval } from "../timers.mjs";
 import { SWEEPER, findStrays } from "./sweep.mjs";
 
 export const STRAYS_PAUSE = 250; //  Milliseconds between two searches for strays

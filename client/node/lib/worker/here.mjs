@@ -4,6 +4,7 @@
 import { toBytes } from "../bodies.mjs";
 import { handle } from "../payload.mjs";
 import { Recorder } from "../recorder.mjs";
+import { clearTimeout, setTimeout } from "../timers.mjs";
 import { GRACE } from "./ends.mjs";
 import { Guard } from "./guard.mjs";
 import { setUp } from "./life.mjs";

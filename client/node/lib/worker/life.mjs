@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { showThrown } from "../text.mjs";
+import { clearTimeout, setTimeout } from "../timers.mjs";
 
 const SLOW = 5000; //  Milliseconds of a tear-down until the log mentions it
 

@@ -13,6 +13,7 @@ import { encodeHosts } from "../host.mjs";
 import { Peer } from "../peer.mjs";
 import { random } from "../producers.mjs";
 import * as stp from "../protocol.mjs";
+import { clearTimeout, setTimeout } from "../timers.mjs";
 import { describeLimit, introduce } from "./ends.mjs";
 import { guardStrays } from "./guard.mjs";
 import { STALL_MS } from "./rules.mjs";

@@ -4,6 +4,7 @@
 //  The first process of a container gets the processes whose parents have ended, and has to
 //  collect them when they end, too. Node cannot do that. An init process such as tini can.
 
+import { clearInterval, setInterval } from "../timers.mjs";
 import { readProc } from "./sweep.mjs";
 
 const LOOK = 10_000; //  Milliseconds between two looks

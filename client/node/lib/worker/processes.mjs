@@ -10,6 +10,7 @@ import { findFile } from "../files.mjs";
 import { hooks } from "../hooks.mjs";
 import { onAbort, sleep } from "../signals.mjs";
 import { showThrown } from "../text.mjs";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "../timers.mjs";
 import { Child } from "./child.mjs";
 import { Devices, describeUnits, shareCores } from "./devices.mjs";
 import { Guard, STRAYS_PAUSE } from "./guard.mjs";

@@ -10,13 +10,12 @@
 //    run (attempt, place)        Returns the result as bytes, or throws
 //    queue                       Set by the queue, for calls of resize, report and leave
 
-import { setImmediate } from "node:timers";
-
 import { split } from "../bodies.mjs";
 import { TimedOut, unpackError } from "../errors.mjs";
 import { DONE, FAILED } from "../protocol.mjs";
 import { show, showThrown } from "../text.mjs";
 import { startThread } from "../thread.mjs";
+import { nextTick, setImmediate } from "../timers.mjs";
 import { Stop, describeLimit, introduce, judge } from "./ends.mjs";
 import { addToMean } from "./prefetch.mjs";
 import { toNote } from "./progress.mjs";
@@ -165,7 +164,7 @@ export class Queue {
         SETTLED.then(this.#fillNext);
     }
 
-    #fillNext = () => process.nextTick(this.#fill);
+    #fillNext = () => nextTick(this.#fill);
 
     //  Returns the first attempt that still waits, or undefined.
     #peek() {

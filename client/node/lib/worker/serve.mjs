@@ -11,6 +11,7 @@
 
 import { warn } from "../options.mjs";
 import { onAbort } from "../signals.mjs";
+import { clearInterval, setInterval } from "../timers.mjs";
 import { Here } from "./here.mjs";
 import { watchOrphans } from "./orphans.mjs";
 import { Renewal, takeSettings } from "./pooled.mjs";

@@ -4,6 +4,8 @@
 //  A handler may block the main thread for hours, and messages then remain unread. The link must
 //  still take waiting tasks back, enforce time limits, and send the results of earlier tasks.
 
+import { monotonic } from "../timers.mjs";
+
 const RING = 64 << 10; //  Bytes for results; a power of two
 const SMALL = 4096; //  Bytes of the largest result in the ring
 const HEAD = 16; //  Bytes of the fence and the size before a result, and their alignment
@@ -14,10 +16,8 @@ const [WRITTEN, READ] = [0, 1]; //  Counters of bytes, which wrap around
 //  link looks at the ring by itself when twice this time has passed.
 export const GATHER = 5;
 
-const ORIGIN = Number(process.hrtime.bigint()) / 1e6 - performance.now();
-
 //  Returns milliseconds that are the same in all threads.
-export const clock = () => ORIGIN + performance.now();
+export const clock = monotonic;
 
 //  States of an attempt. A positive one says that its handler began so many milliseconds after the
 //  task had arrived. Those below TAKEN are final.
