@@ -56,6 +56,8 @@ export function startBroker({ liveness = 100 } = {}) {
     broker = start(`${BIN}/stint-broker`, ...args, "--heartbeat", "300ms", "--liveness", liveness);
 }
 
+export const signalBroker = (signal) => broker.kill(signal);
+
 export async function killBroker(signal = "SIGKILL") {
     broker.kill(signal);
     await broker.ended;

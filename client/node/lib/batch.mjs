@@ -6,11 +6,9 @@ import { unpackResult } from "./map.mjs";
 import { BATCH as BATCH_OPTIONS } from "./options.mjs";
 import { BATCH, QUERY } from "./protocol.mjs";
 import { sleep } from "./signals.mjs";
-import { readLimit, readTerms } from "./terms.mjs";
-import { monotonic } from "./timers.mjs";
+import { readLimit, readTerms, within } from "./terms.mjs";
 
 const LOOK = 200; //  Milliseconds between two queries while wait is called
-const ANSWER = 1000; //  Milliseconds that the last of these queries has at least
 
 //  Yields the results of the tasks of a batch that have ended, in their order.
 export async function* readResults(ask, b) {
@@ -75,16 +73,19 @@ export class Batch {
     }
     //  Returns when the batch is complete or aborted, as show does. It must be sealed.
     async wait(options = {}) {
-        const { until, signal } = readLimit(options);
-        for (;;) {
-            const timeout = Math.max(until - monotonic(), ANSWER);
-            const batch = await this.show({ timeout, signal });
-            if (batch.complete || batch.aborted) return batch;
-            if (monotonic() > until)
-                throw new TimedOut(`batch ${this.name} is not complete: ` +
-                    `${batch.done} of ${batch.pushed} tasks are done`, { sent: true });
-            await sleep(LOOK, signal);
+        const rest = within(readLimit(options));
+        let batch = await this.show(rest);
+        while (!batch.complete && !batch.aborted) {
+            const late = () => new TimedOut(`batch ${this.name} is not complete: ` +
+                `${batch.done} of ${batch.pushed} tasks are done`, { sent: true });
+            if (rest.timeout === 0) throw late();
+            await sleep(Math.min(LOOK, rest.timeout), rest.signal);
+            const isLast = rest.timeout < LOOK; //  Too short to blame the broker
+            batch = await this.show(rest).catch((error) => {
+                throw isLast && error instanceof TimedOut ? late() : error;
+            });
         }
+        return batch;
     }
 
     //  Yields the results of all tasks that have ended, in their order.

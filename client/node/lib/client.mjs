@@ -18,7 +18,7 @@ import {
 import { Producers, random } from "./producers.mjs";
 import { CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, STATES } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
-import { readLimit, readTerms, toSpan } from "./terms.mjs";
+import { readLimit, readTerms, toSpan, within } from "./terms.mjs";
 import { toMessage } from "./values.mjs";
 import { createAndSend, give, readSteps, send } from "./workflows.mjs";
 
@@ -66,7 +66,7 @@ export class Client {
         this.#requests = new Requests(endpoint, keyFile, log);
         this.#producers = new Producers(this.#requests);
         const settings = { endpoint: String(this.#requests.brokers), keyFile };
-        this.#locks = new Locks(settings, (answer) => this.#requests.expect(answer),
+        this.#locks = new Locks(settings, this.#timeout, (answer) => this.#requests.expect(answer),
             (name) => this.#query("locks", { n: name }));
     }
 
@@ -122,13 +122,13 @@ export class Client {
     }
 
     //  Pushes bodies that fit into one message. Returns the tasks, and whether they existed.
-    async #push(group, bodies, { timeout, signal, batch, ...options }, limit) {
+    async #push(group, bodies, { batch, ...options }, limit) {
         const name = checkName(group, "group");
-        const terms = readTerms(options);
+        const terms = readTerms({ ...options, timeout: undefined, signal: undefined });
         if (hasKeys(terms)) await numberTasks(this.#requests, terms, limit);
-        if (terms.after_batches) await this.#numberBatches(name, terms, { timeout, signal });
-        const own = typeof batch === "string"
-            ? await this.batch(name, batch, { timeout, signal }) : batch;
+        if (terms.after_batches) await this.#numberBatches(name, terms, within(limit));
+        const own =
+            typeof batch === "string" ? await this.batch(name, batch, within(limit)) : batch;
         const { i, x } = await this.#producers.push(name, bodies, terms, { b: own?.number }, limit);
         const tasks = bodies.map((_, at) => i + at);
         this.#share([...terms.after ?? [], ...own || terms.unique ? tasks : []]);
@@ -141,10 +141,10 @@ export class Client {
         const limit = readLimit({ timeout, signal }, this.#timeout);
         for (const [, terms] of tasks) {
             if (hasKeys(terms)) await numberTasks(this.#requests, terms, limit);
-            if (terms.after_batches) await this.#numberBatches(group, terms, { timeout, signal });
+            if (terms.after_batches) await this.#numberBatches(group, terms, within(limit));
         }
-        const own = typeof batch === "string"
-            ? await this.batch(group, batch, { timeout, signal }) : batch;
+        const own =
+            typeof batch === "string" ? await this.batch(group, batch, within(limit)) : batch;
         return (await this.#producers.pushEach(group, tasks, { b: own?.number }, limit)).i;
     }
 
@@ -185,15 +185,16 @@ export class Client {
             if (keyed && isReplaced(result)) i = await findTask(this.#requests, task, limit);
         } while (keyed && i !== result.task);
         if (result.state !== "done") throw new Failed([result]);
-        if (!keep && !keyed && !this.#shared.has(task)) await this.#letGo(i);
+        if (!keep && !keyed && !this.#shared.has(task)) await this.#letGo(i, limit);
         return result;
     }
 
     //  An error does not concern the user, who has the result. The broker deletes the task
     //  after keep_results at the latest.
-    async #letGo(i) {
+    async #letGo(i, limit) {
         if (!this.#mayDrop) return;
-        await this.#ask(DROP, { i }, { timeout: LETTING_GO }).catch(({ code }) => {
+        const timeout = Math.min(within(limit).timeout, this.#timeout, LETTING_GO);
+        await this.#ask(DROP, { i }, { timeout }).catch(({ code }) => {
             if (code === "denied") this.#mayDrop = false;
         });
     }

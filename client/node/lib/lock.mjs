@@ -8,9 +8,10 @@ import { findInside, runInside } from "./inside.mjs";
 import { warn } from "./options.mjs";
 import { onAbort } from "./signals.mjs";
 import { startThread } from "./thread.mjs";
-import { clearTimeout, monotonic, setTimeout } from "./timers.mjs";
+import { clearTimeout, idle, monotonic, setTimeout } from "./timers.mjs";
 
 const LONG = 10_000; //  Milliseconds until a program is told that it waits for its own lock
+const RELEASING = 5000; //  Most milliseconds for which the user waits until locks are released
 
 //  A lock that this program holds, until release is called or the broker takes it away.
 export class Lock {
@@ -42,6 +43,7 @@ export class Lock {
 //  All locks of a client. Their thread starts with the first one.
 export class Locks {
     #settings;
+    #patience; //  Milliseconds for a release
     #thread;
     #numbers = 1;
     #calls = new Map(); //  Calls without an answer, by number: resolve and reject
@@ -50,9 +52,10 @@ export class Locks {
     #show;
     #closed = false;
 
-    //  The function `expect` keeps the program running until an answer has arrived, and `show`
-    //  asks the broker for a lock.
-    constructor(settings, expect, show) {
+    //  `timeout` is that of the client. The function `expect` keeps the program running until an
+    //  answer has arrived, and `show` asks the broker for a lock.
+    constructor(settings, timeout, expect, show) {
+        this.#patience = Math.min(timeout, RELEASING);
         [this.#settings, this.#expect, this.#show] = [settings, expect, show];
     }
 
@@ -139,7 +142,7 @@ export class Locks {
     async release(id) {
         const { stop } = this.#held.get(id) ?? {};
         if (!this.#held.delete(id)) return;
-        await this.#call(id, { release: true }).catch((error) => {
+        await this.#call(id, { release: { timeout: this.#patience } }).catch((error) => {
             if (!stop.signal.aborted && error.code !== "stale") throw error;
         });
     }
@@ -157,14 +160,14 @@ export class Locks {
         await this.#call(id, { put: { value, timeout: until - monotonic() } });
     }
 
-    //  Releases all locks.
+    //  Releases all locks. A name lookup can delay the end of the thread, and cannot be cancelled.
     async close() {
         this.#closed = true;
         if (!this.#thread) return;
         const ended = once(this.#thread, "exit");
         this.#thread.ref();
         this.#thread.postMessage({ close: true });
-        await ended;
+        await Promise.race([ended, idle(this.#patience)]);
         this.#fail(new Refused("the client is closed"));
     }
 }

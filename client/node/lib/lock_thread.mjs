@@ -13,7 +13,6 @@ import { Requests } from "./requests.mjs";
 import { clearInterval, clearTimeout, monotonic, setInterval, setTimeout } from "./timers.mjs";
 
 const WITHDRAWING = 5000; //  Milliseconds for the message that a client no longer waits
-const RELEASING = 5000; //  Milliseconds for which the user waits until a lock is released
 
 class Hold {
     #requests;
@@ -80,13 +79,13 @@ class Hold {
 
     //  The result of the user's work does not depend on the release. If the broker is away for
     //  long, the release goes on without the user.
-    async release() {
+    async release({ timeout }) {
         clearInterval(this.#clock);
         this.#ended.abort();
         const released = this.#requests.ask(LOCK, { o: "release", i: this.token, ...this.#own });
         released.catch(() => {});
         let clock;
-        const late = new Promise((resolve) => (clock = setTimeout(resolve, RELEASING).unref()));
+        const late = new Promise((resolve) => (clock = setTimeout(resolve, timeout).unref()));
         await Promise.race([released, late]).finally(() => clearTimeout(clock));
     }
 
@@ -126,6 +125,7 @@ export function holdLocks(port, { endpoint, keyFile }) {
         if (message.take) answer(call, take(id, message.take));
         if (message.put) answer(call, hold.put(message.put));
         if (message.cancel) hold?.cancel();
-        if (message.release) answer(call, hold.release().finally(() => holds.delete(id)));
+        if (message.release)
+            answer(call, hold.release(message.release).finally(() => holds.delete(id)));
     });
 }

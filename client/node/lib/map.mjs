@@ -16,6 +16,7 @@ const CHUNK = 1000; //  Tasks in a push
 const HELD = 32 << 20; //  Bytes of results that wait here for an earlier one
 const AHEAD = 16 << 20; //  Bytes of payloads that are read before they are pushed
 const CLEANING = 5000; //  Milliseconds for the removal of tasks that are not needed any more
+const OVERTIME = 1000; //  Milliseconds after its time-out for which a map awaits that removal
 
 //  Returns a result: the bytes, and what is known about the task.
 export const unpackResult = (frames, [task, place, state, attempts, body]) =>
@@ -154,7 +155,7 @@ class Mapping {
     }
 
     //  The controller stops the map. Its signal is that of all pushes.
-    async *run(payloads, ordered, stop) {
+    async *run(payloads, ordered, stop, until) {
         const { signal } = stop;
         const outcomes = this.#outcomes;
         const failed = [];
@@ -181,7 +182,8 @@ class Mapping {
         } finally {
             this.#open = false;
             const cleaned = this.#clean(stop);
-            if (this.#requests.ready) await cleaned; //  Otherwise it goes on without the user
+            if (this.#requests.ready) //  Otherwise it goes on without the user
+                await awaitUntil(cleaned, Math.max(until, monotonic() + OVERTIME));
         }
     }
 
@@ -222,6 +224,13 @@ export async function sweep(requests, command, selection, limit) {
 const startTimer = (action, until) =>
     setTimeout(action, Math.min(until - monotonic(), 2 ** 31 - 1));
 
+//  Waits for a promise, but no longer than until this time.
+async function awaitUntil(promise, until) {
+    let clock;
+    await Promise.race([promise, new Promise((resolve) => (clock = startTimer(resolve, until)))]);
+    clearTimeout(clock);
+}
+
 //  Yields the results. The limit applies to the whole map.
 export async function* map(requests, producers, group, payloads, { ordered, terms, limit }) {
     const { until, signal } = limit;
@@ -235,7 +244,7 @@ export async function* map(requests, producers, group, payloads, { ordered, term
         const fields = { g: group, n: `map-${random()}` };
         const [batch] = await requests.ask(BATCH, fields, { signal: stop.signal });
         const mapping = new Mapping(requests, producers, fields, terms, batch);
-        yield* mapping.run(payloads, ordered, stop);
+        yield* mapping.run(payloads, ordered, stop, until);
     } finally {
         clearTimeout(clock);
         forget();

@@ -19,6 +19,7 @@ import { COMMAND, Feeder, MORE, greet, head, listen, ready } from "./zmtp.mjs";
 
 const TICK = 100; //  Milliseconds between two looks at the clock
 const CONNECT_MAX_MS = 10_000; //  The address of a replaced pod may never answer
+const CLOSING = 1000; //  Unsent bytes keep the process running, so they are dropped after this silence
 const FAILURES_SILENT = 4; //  Pauses before the user is told
 
 const uncork = (socket) => socket.uncork();
@@ -211,7 +212,8 @@ export class Peer {
         this.send(BYE, {});
         const socket = this.#socket;
         [this.#socket, this.ready] = [undefined, false];
-        socket?.end();
+        if (socket?.connecting) socket.destroy();
+        else socket?.end().setTimeout(CLOSING, () => socket.destroy());
     }
 
     #take([header, ...frames]) {

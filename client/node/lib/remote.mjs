@@ -4,6 +4,7 @@
 import { toTerms } from "./calls.mjs";
 import { Client, FIND_BATCH, PUSH_EACH } from "./client.mjs";
 import { Failed, Refused } from "./errors.mjs";
+import { readLimit, within } from "./terms.mjs";
 import { queueMicrotask } from "./timers.mjs";
 import { Waiters } from "./waiters.mjs";
 
@@ -58,13 +59,14 @@ export class Remote {
     }
 
     //  Seals a batch, which is empty if no task was pushed to it.
-    async seal(group, name, options) {
-        await (await this.#client.batch(group, name, options)).seal(options);
+    async seal(group, name, options = {}) {
+        const rest = options.timeout == null ? options : within(readLimit(options));
+        await (await this.#client.batch(group, name, rest)).seal(rest);
     }
 
     //  Waits until a batch is complete, and returns how each of its tasks has ended.
     async results(group, name, options) {
-        const [limit, results] = [{ ...options, timeout: options.timeout ?? Infinity }, []];
+        const [limit, results] = [within(readLimit(options)), []];
         const batch = await this.#client[FIND_BATCH](group, name, limit);
         let counts;
         do counts = await this.#waiters.add(group, batch.wait(limit)); //  Returns at an abort

@@ -18,6 +18,7 @@ export class Requests extends Peer {
     #watches = new Map(); //  Batches whose outcomes are collected, by number
     #holds = 0; //  While there are any, the program does not end
     #closed = false;
+    #ticked = 0;
     #takesMeta; //  Whether the connected broker takes metadata; undefined: not asked
 
     constructor(...settings) {
@@ -66,12 +67,13 @@ export class Requests extends Peer {
                 if (watch.r === fields.r) watch.fail(refusal(fields));
     }
 
+    //  After a blocked event loop, an answer may be unread. One from before the last tick is not.
     tick() {
-        const current = super.tick();
-        const now = monotonic();
-        if (current)
-            for (const request of this.#asked.values())
-                if (now > request.until) request.reject(this.#late(request));
+        const [current, now] = [super.tick(), monotonic()];
+        const read = current ? now : this.#ticked;
+        this.#ticked = now;
+        for (const request of this.#asked.values())
+            if (read > request.until) request.reject(this.#late(request));
         return current;
     }
 

@@ -105,3 +105,11 @@ export function readLimit({ timeout, signal, ...others }, usual = Infinity) {
     const longest = span === Infinity ? span : toSpan(span, "timeout");
     return { until: monotonic() + longest, signal };
 }
+
+//  Returns options for the calls that make up one call: each gets the time that the limit has left.
+export const within = ({ until, signal }) => ({
+    get timeout() {
+        return Math.max(until - monotonic(), 0);
+    },
+    signal,
+});
