@@ -11,6 +11,7 @@ import { WORKS, findPlace } from "./in_place.mjs";
 import { checkName, checkTask } from "./names.mjs";
 import { APP, misnamed } from "./options.mjs";
 import { Remote } from "./remote.mjs";
+import { readLimit, within } from "./terms.mjs";
 import { fromRecord } from "./values.mjs";
 import { runAll } from "./worker/life.mjs";
 import { SERVING } from "./worker/load.mjs";
@@ -18,24 +19,26 @@ import { serve } from "./worker/serve.mjs";
 
 const EVENTS = ["done", "dead", "cancelled", "unknown"];
 const OF_NODE = ["error", "newListener", "removeListener"]; //  events.once listens to the first
-const CAUSE = { timeout: "5s" }; //  For each request that looks for the cause of a failure
+const CAUSE = 5000; //  Most milliseconds of each request that looks for the cause of a failure
 
 //  Returns the first of these tasks that has not succeeded, as show does.
-async function findFailed(way, tasks = []) {
+async function findFailed(show, tasks = []) {
     for (const task of tasks) {
-        const shown = await way.show(task, CAUSE);
+        const shown = await show(task);
         if (["dead", "cancelled"].includes(shown.state)) return shown;
     }
     return undefined;
 }
 
 //  Returns the failure at the beginning of the chain of tasks that has cancelled a task.
-async function findCause(way, task) {
+async function findCause(way, task, rest) {
+    const limit = () => ({ timeout: Math.min(rest.timeout, CAUSE) });
+    const show = (one) => way.show(one, limit());
     try {
-        let first = await way.show(task, CAUSE);
-        for (let one; first.state === "cancelled" && (one = await findFailed(way, first.after)); )
+        let first = await show(task);
+        for (let one; first.state === "cancelled" && (one = await findFailed(show, first.after)); )
             first = one;
-        if (first.task !== task) await way.wait(first.task, CAUSE);
+        if (first.task !== task) await way.wait(first.task, limit());
     } catch (error) { //  The tasks may be deleted, retried, or hidden from the key
         if (error instanceof Failed) return error;
     }
@@ -53,12 +56,12 @@ class Handle extends Known {
 
     //  Returns the value, or throws Failed. The task stays, so that others can wait for it, too.
     async wait(options = {}) {
-        const way = this.#way();
+        const [way, rest] = [this.#way(), within(readLimit({ timeout: options?.timeout }))];
         try {
             return fromRecord(await way.wait(this.task, options));
         } catch (error) {
             const isCancelled = error instanceof Failed && error.results[0].state === "cancelled";
-            const cause = isCancelled && await findCause(way, this.task);
+            const cause = isCancelled && await findCause(way, this.task, rest);
             throw cause ? Object.assign(error, { cause }) : error;
         }
     }
