@@ -7,6 +7,7 @@
 #    STINT_BIN    directory of the programs       (.build/release)
 #    NODE         the Node to test                (node)
 #    ONLY         only files of tests with this in their names   (all)
+#    JEST         the version of Jest             (30)
 #    TYPES        directory with the types of Node        (/usr/share/nodejs/@types, of Debian)
 #
 #  Tier: clients
@@ -16,6 +17,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_node
+. tests/e2e/install.sh
 . tests/e2e/programs.sh
 node=${NODE:-node} package=$PWD/client/node limit=${TEST_TIMEOUT}s
 export STINT_KEYS=$home/keys TMPDIR=$home NODE_NO_WARNINGS=1
@@ -141,13 +143,14 @@ serve_only ()
 }
 
 #  Packed into one file by esbuild, a worker, a lock and a client with a key work as both kinds of
-#  modules.
+#  modules. The bundle has one copy of the package.
 check_bundles ()
 {
     local format
     cat > "$home/archive/one.mjs" << 'END'
 (async () => {
     const { Client, serve } = await import("stint");
+    if (require("stint").Client !== Client) throw new Error("there are two copies");
     const leave = new AbortController();
     const client = new Client();
     const serving = serve("packed", (payload) => `${payload} is packed`, { signal: leave.signal });
@@ -194,8 +197,29 @@ check_types ()
     [ -d "$folder/node" ] || folder=$home/types/node_modules/@types
     [ -d "$folder/node" ] || npm install --no-audit --no-fund --prefer-offline \
         --prefix "$home/types" @types/node@18.11.18 > "$home/types.log" 2>&1 || return
-    tsc --noEmit --strict --target es2022 --module nodenext --moduleResolution nodenext \
-        --types node --typeRoots "$folder" tests/node/*.mts > "$home/types.log"
+    local tsc=(tsc --noEmit --strict --target es2022 --types node --typeRoots "$folder")
+    cp tests/node/jest/types.cts "$home/archive"
+    "${tsc[@]}" --module nodenext --moduleResolution nodenext tests/node/*.mts \
+        "$home/archive/types.cts" > "$home/types.log" &&
+        "${tsc[@]}" --module commonjs --lib es2022 --skipLibCheck "$home/archive/types.cts" \
+            > "$home/types.log"
+}
+
+#  Runs tests/node/jest in a CommonJS project with the installed package: with Jest's default loader,
+#  and in its mode for ES modules. Jest reports a handle that stays open, and then does not end.
+check_jest ()
+{
+    local tools=$PWD/.build/jest project=$home/archive
+    local run=(timeout $((3 * TEST_TIMEOUT)) env --chdir "$project" "$node")
+    local jest=("$tools/node_modules/jest/bin/jest.js" --cacheDirectory "$home/jest"
+        --detectOpenHandles --testTimeout "${TEST_TIMEOUT}000")
+    install_once with_npm "$tools" "jest@${JEST:-30}" @opentelemetry/api@1
+    cp tests/node/jest/* "$project"
+    cp -r "$tools/node_modules/@opentelemetry" "$project/node_modules"
+    {
+        "${run[@]}" "${jest[@]}" --testRegex 'require[.]test' &&
+            "${run[@]}" --experimental-vm-modules "${jest[@]}" --testRegex 'import[.]test'
+    } > "$home/jest.log" 2>&1 && ! grep -q 'open handle' "$home/jest.log"
 }
 
 #  Counts the tests of a program that has ended with $code: report NAME
@@ -211,6 +235,7 @@ report ()
 
 install_package || fail 'the package cannot be installed'
 check_types || fail 'the types do not fit'
+check_jest || fail "under Jest: $(cat "$home/jest.log")"
 take_ports
 address=tcp://127.0.0.1:$port
 stint -q key init --address "$address" || fail 'the broker gets no key'
@@ -238,4 +263,4 @@ for file in tests/node/*.test.mjs; do
     begin_program "${file##*/}" "$node" --test-reporter tap "$file"
 done
 await_programs 0
-echo "Node $("$node" --version): examples, keys, types and bundles; $passed passed, 0 failed, 0 skipped"
+echo "Node $("$node" --version): examples, keys, types, Jest and bundles; $passed passed, 0 failed, 0 skipped"

@@ -9,6 +9,7 @@
 //  The modules are kept on the global object, so a test file has one copy of the package, also
 //  after jest.resetModules. An app of a second copy would ignore inPlace, and push to a broker.
 
+/* global globalThis */
 "use strict";
 
 const IMPORT = /^import (?:\* as )?([^;]+?) from (".+");/gm;
