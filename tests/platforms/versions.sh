@@ -14,6 +14,8 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh versions
 . tests/e2e/install.sh
+modules=(pyzmq msgpack msgspec pydantic pytest hypothesis joblib cloudpickle gevent eventlet mypy
+    flask fastapi 'sqlalchemy[asyncio]' 'psycopg[binary]')
 
 #  Prints the oldest and the newest version in the manual's table: documented LANGUAGE
 documented ()
@@ -35,8 +37,9 @@ run_with ()
     local folder=$PWD/.build/versions/${1/=/-} counts
     echo "$1:"
     if [[ $1 = python=* ]]; then
-        install_once with_conda "$folder" "$1" pyzmq msgpack pytest joblib cloudpickle
-        PYTHON=$folder/programs/bin/python bash tests/e2e/e2e_python.sh
+        install_once with_conda "$folder" "$1" "${modules[@]}"
+        PYTHON=$folder/programs/bin/python bash -c \
+            'bash tests/e2e/e2e_types.sh && bash tests/e2e/e2e_python.sh'
     else
         install_once with_conda "$folder" "$1"
         NODE=$folder/programs/bin/node bash tests/e2e/e2e_node.sh
