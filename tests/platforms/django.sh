@@ -1,5 +1,5 @@
 #!/bin/bash
-#  Tests the Django backend and the outbox, with real web frameworks and PostgreSQL.
+#  Tests the Django backend and the outbox, with real web frameworks, Wagtail and PostgreSQL.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    ONLY         only tests with this in their names                  (all)
@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit
 tools=$PWD/.build/django
 programs=(python=3.12 postgresql=17 pip)
 modules=('django==6.0.*' 'psycopg[binary]' psycopg2-binary flask pyzmq msgpack fastapi httpx
-    'sqlalchemy[asyncio]' asyncpg aiosqlite 'opentelemetry-sdk==1.*')
+    'sqlalchemy[asyncio]' asyncpg aiosqlite 'opentelemetry-sdk==1.*' alembic 'wagtail==8.*')
 export PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_ROOT_USER_ACTION=ignore
 python=$tools/programs/bin/python
 

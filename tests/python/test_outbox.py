@@ -6,12 +6,13 @@ import pathlib
 import signal
 import sqlite3
 import unittest
+import warnings
 from unittest import mock
 
 import scene
 import stint
 from scene import TIMEOUT, until
-from stint import _chain, hooks, outbox
+from stint import _chain, _database, hooks, outbox
 
 #  The relay pushes two rows at a time, and kills itself at the point with the number crash_at:
 #  before or after one of these pushes.
@@ -36,11 +37,13 @@ def mark(push):
     yield
 os.environ["TRACEPARENT"] = "00-" + "e" * 32 + "-" + "e" * 16 + "-01"
 outbox.RETRY_SECONDS = 0.2
-outbox.relay({driver}.connect({place!r}, **{settings!r}), stint.Client(timeout={timeout}))
+def connect():
+    return {driver}.connect({place!r}, **{settings!r})
+outbox.relay({connection}, stint.Client(timeout={timeout}))
 """
 
 
-class Outbox(scene.Scene):
+class Table(scene.Scene):
 
     driver, settings = sqlite3, {"timeout": TIMEOUT}
 
@@ -65,10 +68,10 @@ class Outbox(scene.Scene):
         self.db.commit()
         return rows
 
-    def relay(self, crash_at=0, timeout=TIMEOUT):
+    def relay(self, crash_at=0, timeout=TIMEOUT, connection="connect()"):
         return self.run_python(RELAY.format(driver=self.driver.__name__, place=self.place(),
                                             settings=self.settings, crash_at=crash_at,
-                                            timeout=timeout))
+                                            timeout=timeout, connection=connection))
 
     def commit(self, *payloads, group=None, **options):
         names = [outbox.push(self.db, group or self.group, each, **options) for each in payloads]
@@ -82,6 +85,12 @@ class Outbox(scene.Scene):
     def payloads(self, group=None):
         tasks = self.client.ls(group or self.group, limit=1000)
         return [self.client.payload(task["task"]) for task in tasks]
+
+    def log(self):
+        return pathlib.Path(self.home, "log").read_text()
+
+
+class Outbox(Table):
 
     def test_only_committed_rows_become_tasks(self):
         outbox.push(self.db, self.group, "rolled back")
@@ -186,9 +195,6 @@ class Outbox(scene.Scene):
         self.wait_for_rows(0)
         self.assertEqual(self.payloads(), [b"one"])
 
-    def log(self):
-        return pathlib.Path(self.home, "log").read_text()
-
     def test_a_full_or_draining_group_does_not_stop_the_others(self):
         self.client.group.set("full", max_tasks=1)
         self.client.group.set("draining", max_tasks=10)
@@ -242,14 +248,104 @@ class Outbox(scene.Scene):
         self.assertEqual((due["state"], later["state"]), ("ready", "delayed"))
         self.assertLessEqual(later["until"], 86400000)
 
-    def test_a_given_key_is_pushed_once_for_each_group(self):
-        self.assertEqual(self.commit("1", "2", unique="k"), [f"{self.group}/k"] * 2)
-        self.commit("3", group="keyed", unique="k")
-        self.relay()
-        self.wait_for_rows(0)
-        self.commit("4", unique="k")
+    def test_a_bare_key_is_reserved_for_a_day_in_its_group_and_warns(self):
+        with self.assertWarnsRegex(UserWarning, "unique_for='1d'.*unique_then='first'") as caught:
+            self.assertEqual(self.commit("1", "2", unique="k"), [f"{self.group}/k"] * 2)
+            self.commit("3", group="keyed", unique="k")
+            self.relay()
+            self.wait_for_rows(0)
+            self.client.cancel(f"{self.group}/k")
+            self.commit("4", unique="k")
         self.wait_for_rows(0)
         self.assertEqual(self.payloads() + self.payloads("keyed"), [b"1", b"3"])
+        self.assertEqual(caught.filename, __file__)
+
+    @mock.patch.object(warnings, "warn", mock.Mock(side_effect=AssertionError))
+    def test_keys_mean_what_they_mean_in_a_direct_push(self):
+        def outcome(group):
+            return [(task["state"], task["unique"], self.client.payload(task["task"]))
+                    for task in self.client.ls(group)]
+
+        cases = [{"unique_for": span} for span in (0, "30m", "1d")]
+        for then in "first", "replace", "refuse", "follow":
+            cases += [{"unique_then": then}, {"unique_then": then, "unique_for": "1d"}]
+        for number, options in enumerate(cases[:-1]):
+            direct, relayed = (f"{way}-{type(self).__name__}-{number}" for way in "dr")
+            for payloads in "12", "3":  # two wait together, and one comes after their end
+                for payload in payloads:
+                    with contextlib.suppress(stint.Refused):
+                        self.client.push(direct, payload, unique="k", **options)
+                self.commit(*payloads, group=relayed, unique="k", **options)
+                with mock.patch.object(outbox, "log"):
+                    outbox.relay_once(self.db, self.client)
+                self.assertEqual(outcome(relayed), outcome(direct), options)
+                for group in direct, relayed:
+                    self.client.cancel(group=group)
+
+    def test_a_repeated_push_makes_no_duplicate_of_a_task_whose_key_is_free_again(self):
+        for count, then in enumerate(("first", "replace", "refuse", "follow"), 1):
+            name, = self.commit(then, unique="k", unique_then=then, batch=then)
+            with mock.patch.object(outbox, "_settle", side_effect=KeyError("crash")):
+                self.assertRaises(KeyError, outbox.relay_once, self.db, self.client)
+            self.client.cancel(name)
+            self.end(self.broker)
+            self.start_broker()
+            outbox.relay_once(self.db)
+            self.assertEqual(len(self.client.ls(self.group)), count)
+            self.assertIsNone(outbox.find(self.db, name))
+
+    def test_several_relays_replace_in_the_order_of_the_rows(self):
+        payloads = [b"%d" % number for number in range(outbox.ROWS_MAX + 20)]
+        self.relay(), self.relay()
+        name, *_ = self.commit(*payloads, unique="k", unique_then="follow")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), payloads)
+        self.assertEqual(self.client.payload(name), payloads[-1])
+
+    def test_find_returns_the_newest_row_of_a_key_and_a_refused_row_holds_no_key(self):
+        self.client.group.set(self.group, max_bytes=1000)
+        name, = self.commit("x" * 2000, unique="k", unique_for="1d")
+        with self.assertLogs("stint", "ERROR"):
+            outbox.relay_once(self.db, self.client)
+        self.commit("1", "2", unique="k", unique_for="1d")
+        self.commit("3", unique="other", unique_then="first")
+        self.assertEqual(outbox.find(self.db, name), (b"2", None))
+        outbox.relay_once(self.db, self.client)
+        self.assertEqual(self.payloads(), [b"1", b"3"])
+
+    def test_relay_once_raises_if_a_group_accepts_no_tasks(self):
+        self.client.group.set(self.group, max_tasks=1)
+        self.commit("1", "2")
+        with self.assertLogs("stint", "WARNING"):
+            self.times_out("max_tasks", lambda seconds: outbox.relay_once(
+                self.db, stint.Client(timeout=seconds)))
+        self.wait_for_rows(1)
+
+    def test_relay_once_runs_tasks_in_place(self):
+        app, seen = stint.App(self.group), []
+
+        @app.function
+        def count(left):
+            seen.append(left)
+            if left:
+                self.commit(count.prepare(left - 1))
+
+        first, = self.commit(count.prepare(2), unique="k", unique_then="follow")
+        self.commit(count.prepare(0), after=first)
+        with stint.in_place(app):
+            outbox.relay_once(self.db)
+        self.assertEqual(seen, [2, 0, 1, 0])
+        self.assertEqual(self.sql("SELECT 1 FROM stint_outbox"), [])
+
+    def test_only_a_relay_that_can_connect_outlasts_an_error_of_the_database(self):
+        self.sql("DROP TABLE stint_outbox")
+        self.assertEqual(self.relay().wait(TIMEOUT), 1)
+        self.relay(connection="connect")
+        until("the relay warns", lambda: "connects again" in self.log())
+        outbox.create_table(self.db)
+        self.commit("one")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"one"])
 
     def test_wrong_arguments_insert_nothing(self):
         class Async:
@@ -260,6 +356,9 @@ class Outbox(scene.Scene):
 
         for error, text, arguments, options in (
                 (ValueError, "unique_then", (self.db, "g"), {"unique_then": "replace"}),
+                (ValueError, "one of first", (self.db, "g"), {"unique": "k", "unique_then": "x"}),
+                (ValueError, "leave out unique_for", (self.db, "g"),
+                 {"unique": "k", "unique_then": "follow", "unique_for": "1d"}),
                 (ValueError, "not a valid group", (self.db, "a b"), {}),
                 (TypeError, "text or bytes", (self.db, "g", {}), {}),
                 (TypeError, "attempts", (self.db, "g"), {"retries": 1}),
@@ -268,6 +367,39 @@ class Outbox(scene.Scene):
             with self.subTest(text), self.assertRaisesRegex(error, text):
                 outbox.push(*arguments, **options)
         self.assertEqual(self.sql("SELECT 1 FROM stint_outbox"), [])
+
+
+class Locks(Table):
+    """SQLite has one lock for the whole database."""
+
+    def test_the_relay_holds_no_lock_while_it_waits_for_a_transaction_that_has_read(self):
+        def write_in_the_application(seconds):
+            waits.append(seconds)
+            if self.db.in_transaction:
+                self.commit("two")
+
+        waits, relays = [], self.connect()
+        relays.execute("PRAGMA busy_timeout = 1000")  # an ordinary writer fails after this time
+        self.commit("one")
+        self.db.execute("BEGIN")
+        self.db.execute("SELECT * FROM stint_outbox").fetchall()
+        clock = mock.Mock(monotonic=lambda: 0, sleep=write_in_the_application)
+        with mock.patch.object(_database, "time", clock):
+            outbox.relay_once(relays, self.client)
+        self.assertEqual((self.payloads(), len(waits)), ([b"one", b"two"], 1))
+        self.assertEqual(relays.execute("PRAGMA busy_timeout").fetchone(), (1000,))
+
+    def test_the_relay_outlasts_the_locks_of_the_application(self):
+        for count, lock in enumerate(("BEGIN EXCLUSIVE", "BEGIN IMMEDIATE"), 1):
+            self.commit(lock)
+            self.db.execute(lock)
+            before, relay = self.log().count("is locked"), self.relay(
+                connection="sqlite3.connect('shop.db', timeout=0.05)")
+            until("the relay warns", lambda: self.log().count("is locked") > before)
+            self.db.commit()
+            self.wait_for_rows(0)
+            self.assertEqual((relay.poll(), len(self.payloads())), (None, count))
+            self.end(relay)
 
 
 if __name__ == "__main__":

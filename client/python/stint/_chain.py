@@ -2,14 +2,14 @@
 
 They travel as a list. If the broker refuses it or has no room, each gets a PUSH of its own. These
 messages share a producer, so the broker accepts one only after it has accepted all earlier ones
-(PROTOCOL.md, "Repeating a push").
+(PROTOCOL.md, "Repeating a push"). A task that names a producer of its own travels alone.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
 import contextlib
 import itertools
-from typing import Any, Optional, Sequence
+from typing import Optional, Sequence
 
 from . import _tasks
 from . import _wire as wire
@@ -17,10 +17,12 @@ from ._address import identity
 from ._client import Client
 from ._errors import Refused
 from ._lists import FREE, Lists
-from ._session import ALONE, Apart, Request, Session, Work, make_push
+from ._session import ALONE, Request, Session, make_push
 
 WINDOW = 8  # unanswered pushes that the protocol allows a producer
+PRODUCER = "producer"  # among the terms: the number of a producer that has only this push
 LOOKUPS = ALONE - {"unique"}  # options whose names the broker must resolve before the push
+SINGLE = LOOKUPS | {PRODUCER}
 
 Task = tuple[bytes, wire.Fields]  # the payload, and the terms with a unique key
 
@@ -45,10 +47,10 @@ class Chain:
         return self._client._run(self._push, group, tasks[:self.most()])
 
     async def _push(self, session: Session, group: str, tasks: Sequence[Task]) -> int:
-        plain = list(itertools.takewhile(lambda task: not task[1].keys() & LOOKUPS, tasks))
+        plain = list(itertools.takewhile(lambda task: not task[1].keys() & SINGLE, tasks))
         if not plain:
-            body, terms = tasks[0]
-            return len(await _tasks.push(session, _tasks.Kept(), group, [body], terms))
+            await _push_single(session, group, *tasks[0])
+            return 1
         if self._apart <= 0 and len(plain) > 1:
             with contextlib.suppress(Refused):  # it need not concern the first task
                 if count := await _push_list(session, group, plain):
@@ -73,6 +75,18 @@ class Chain:
         return count
 
 
+async def _push_single(session: Session, group: str, body: bytes, terms: wire.Fields) -> None:
+    if PRODUCER not in terms:
+        await _tasks.push(session, _tasks.Kept(), group, [body], terms)
+        return
+    terms = await _tasks.number_batches(session, terms)
+    producer = terms.pop(PRODUCER)
+    batch = await _tasks.open_batch(session, group, terms.pop("batch", None))
+    request = make_push(group, [body], terms, p=producer, s=1, **batch)
+    #  Unlike a push of the session, this does not use the producer again: other relays know it, too
+    await session.ask(wire.PUSH, *request.frames, **request.fields)
+
+
 async def _push_list(session: Session, group: str, tasks: Sequence[Task]) -> int:
     """Returns how many of the first tasks are durable after at most two lists."""
     bodies, each = zip(*tasks)
@@ -87,15 +101,16 @@ async def _push_list(session: Session, group: str, tasks: Sequence[Task]) -> int
 
 async def _send(session: Session, requests: list[Request]) -> int:
     """Returns how many pushes were accepted. Only the first one waits for room, or raises."""
-    head, *rest = requests
-    for request in rest:
+    async def attempt(request: Request) -> Optional[Exception]:
+        try:
+            await session._ask(request)
+        except Exception as error:
+            return error
+        return None
+
+    for request in requests[1:]:
         request.divisible = True  # FULL ends it
-
-    async def is_accepted(request: Request) -> bool:
-        with contextlib.suppress(Apart, Refused):
-            return bool(await session._ask(request))
-        return False
-
-    first: Work[Any] = session._ask(head)
-    answers = await session.together([first, *map(is_accepted, rest)])
-    return len(list(itertools.takewhile(bool, answers)))
+    errors = await session.together([attempt(request) for request in requests])
+    if errors[0]:
+        raise errors[0]
+    return len(list(itertools.takewhile(lambda error: error is None, errors)))

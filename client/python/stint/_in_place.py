@@ -8,19 +8,23 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import contextlib
 import contextvars
 import heapq
+import json
 import operator
+import sys
 import threading
 import time
 from typing import Any, Callable, Iterable, Optional
 
 from . import _wire as wire
-from ._app import App, places
+from ._app import App, _finish, places
 from ._calls import Item
 from ._children import Children
-from ._dispatch import Dispatcher, read_call
+from ._dispatch import Dispatcher, name_function, read_call
 from ._errors import Failed, Refused, Timeout
+from ._keys import Task
 from ._rehearsal import Rehearsal
 from ._events import Tell
 from ._terms import Limit, check_name, seconds
@@ -80,6 +84,17 @@ class _Task:
                 self.place._end(child, "cancelled", b"its parent has ended")
 
 
+def _describe_call(body: bytes) -> dict[str, Any]:
+    found = {}
+    try:
+        found = read_call(body)
+    except Refused:  # Django's tasks have another form, and a child can have any payload
+        with contextlib.suppress(ValueError):
+            if name := name_function(body):
+                found = {**json.loads(body), "function": name}
+    return {name: found.get(name) for name in ("function", "args", "kwargs")}
+
+
 class InPlace:
     """Runs the tasks of all apps in this process until it is closed; in_place() returns it.
 
@@ -122,23 +137,34 @@ class InPlace:
     @property
     def tasks(self) -> list[dict[str, Any]]:
         """The tasks so far, in the order of their numbers."""
-        def describe(task: _Task) -> dict[str, Any]:
-            try:
-                found = read_call(task.item.body)
-            except Refused:  # a child can have any payload
-                found = {}
-            return {"task": task.number, "group": task.group, "state": task.state,
-                    **{name: found.get(name) for name in ("function", "args", "kwargs")}}
-        return [describe(task) for task in self._tasks]
+        return [{"task": task.number, "group": task.group, "state": task.state,
+                 **_describe_call(task.item.body)} for task in self._tasks]
 
     def _way(self, app: App, blocks: bool) -> Local:
         self._apps.setdefault(app)
         return Local(self, blocks)
 
-    def _find(self, number: int) -> _Task:
-        if not 1 <= number <= len(self._tasks):
-            raise Refused(f"there is no task {number} in place", "unknown")
-        return self._tasks[number - 1]
+    def _find(self, name: Task) -> _Task:
+        """Returns the task with a number, or the newest one with the name GROUP/KEY."""
+        if isinstance(name, str):
+            group, _, key = name.partition("/")
+            for task in reversed(self._tasks):
+                if (task.group, task.item.terms.get("unique")) == (group, key):
+                    return task
+        elif 1 <= name <= len(self._tasks):
+            return self._tasks[name - 1]
+        raise Refused(f"there is no task {name} in place", "unknown")
+
+    def _run(self) -> None:
+        """Runs the tasks that can run, for a caller that has added them."""
+        _finish(Local(self, True)._run())
+
+    def _await(self, name: Task) -> _Task:
+        """Returns a task after its end, or when no passing of time can end it."""
+        task = self._find(name)
+        with contextlib.suppress(Failed, Timeout):
+            _finish(Local(self, True).wait(task.number, 0))
+        return task
 
     def _batch(self, group: str, name: str) -> _Batch:
         """Returns the batch GROUP/NAME, or NAME of this group."""
@@ -184,6 +210,10 @@ class InPlace:
     def _hold(self, task: _Task, before: list[_Task]) -> None:
         """Gives a new task the conditions of its options. Those before it are of the same push."""
         terms = task.item.terms
+        if "after" in terms:
+            terms = {**terms, "after": [self._find(one).number if isinstance(one, str) else one
+                                        for one in terms["after"]]}
+            task.item = Item(task.item.body, terms)
         others = {before[one] if one < 0 else self._find(one) for one in terms.get("after", ())}
         for other in sorted(others, key=operator.attrgetter("number")):
             task.after.append(_Batch())
@@ -206,10 +236,14 @@ class InPlace:
         return None
 
     def _handler(self, group: str) -> Dispatcher:
+        """Returns the handler for an attempt. A group without functions is a queue of Django."""
         handler = Dispatcher()
         for app in reversed(list(self._apps)):
             if app.group == group:
                 handler.works.update(app.handler.works)
+        if not handler.works and "stint.django" in sys.modules:
+            from .django._attempt import InPlaceHandler
+            return InPlaceHandler()
         return handler
 
     def _begin(self, task: _Task) -> Optional[Payload]:
@@ -283,8 +317,8 @@ class Local:
         if payload is not None:
             context = contextvars.copy_context()
             context.run(_inside.set, task)
-            outcome = await self._call(context, self._place._handler(task.group), payload)
-            self._place._judge(task, outcome)
+            handler = context.run(self._place._handler, task.group)
+            self._place._judge(task, await self._call(context, handler, payload))
 
     async def _call(self, context: contextvars.Context, handler: Dispatcher,
                     payload: Payload) -> Outcome:

@@ -2,6 +2,9 @@
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
 import contextlib
+import os
+import signal
+import sqlite3
 import unittest
 
 import psycopg
@@ -9,6 +12,10 @@ import psycopg2
 import sqlalchemy.ext.asyncio
 import sqlalchemy.orm
 import test_outbox
+from alembic.autogenerate import compare_metadata, produce_migrations, render_python_code
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from scene import until
 from stint import outbox
 
 
@@ -29,6 +36,25 @@ class Psycopg2(test_outbox.Outbox):
         slow.commit()
         self.wait_for_rows(0)
         self.assertEqual(self.payloads(), [b"fast", b"slow"])
+
+    def test_the_relay_outlasts_a_restart_of_the_database(self):
+        self.commit("before")
+        self.relay(connection="connect")
+        self.wait_for_rows(0)
+        checkpointer, = self.sql("SELECT pid FROM pg_stat_activity"
+                                 " WHERE backend_type = 'checkpointer'")[0]
+        os.kill(checkpointer, signal.SIGKILL)  # the server ends all connections, and recovers
+
+        def has_restarted():
+            with contextlib.suppress(self.driver.Error):
+                self.db = self.connect()
+                return self.sql("SELECT 1 FROM pg_stat_activity"
+                                f" WHERE backend_type = 'checkpointer' AND pid <> {checkpointer}")
+
+        until("PostgreSQL has restarted", has_restarted)
+        self.commit("after")
+        self.wait_for_rows(0)
+        self.assertEqual(self.payloads(), [b"before", b"after"])
 
 
 class Psycopg(Psycopg2):
@@ -63,6 +89,45 @@ class Psycopg(Psycopg2):
                     db.rollback()
                     self.assertEqual([outbox.find(db, name) for name in (kept, undone)],
                                      [(b"\0:v0%s", None), None])
+                    outbox.relay_once(db, self.client)
+                    self.assertIsNone(outbox.find(db, kept))
+
+    def test_sqlite_connections_of_any_mode_relay_and_leave_no_lock(self):
+        for mode in {"autocommit": True}, {"autocommit": False}, {"isolation_level": None}:
+            with contextlib.closing(sqlite3.connect(self.home / "modes.db", **mode)) as db:
+                outbox.create_table(db)
+                outbox.push(db, self.group)
+                outbox.relay_once(db, self.client)
+                self.assertEqual(db.in_transaction, mode == {"autocommit": False})
+                with contextlib.closing(sqlite3.connect(self.home / "modes.db", 0)) as other:
+                    other.execute("BEGIN EXCLUSIVE")
+                    self.assertEqual(other.execute("SELECT 1 FROM stint_outbox").fetchall(), [])
+        self.assertEqual(len(self.payloads()), 3)
+
+    def test_alembic_finds_no_difference_whoever_has_created_the_table(self):
+        def migrate(db):
+            context = MigrationContext.configure(db, opts={"target_metadata": metadata})
+            code = render_python_code(produce_migrations(context, metadata).upgrade_ops)
+            exec(f"if True:\n    {code}", {"op": Operations(context), "sa": sqlalchemy})
+
+        conventions = {}, {"uq": "uq_%(table_name)s_%(column_0_name)s", "pk": "pk_%(table_name)s",
+                           "ix": "ix_%(constraint_name)s"}
+        for url in "postgresql+psycopg:///template1", f"sqlite:///{self.home}/alembic.db":
+            engine = sqlalchemy.create_engine(url)
+            self.addCleanup(engine.dispose)
+            for convention in conventions:
+                metadata = sqlalchemy.MetaData(naming_convention=convention)
+                table = outbox.add_table(metadata)
+                for create in outbox.create_table, metadata.create_all, migrate:
+                    with self.subTest(url=url, create=create), engine.begin() as db:
+                        table.drop(db, checkfirst=True)
+                        create(db)
+                        context = MigrationContext.configure(
+                            db, opts={"compare_server_default": True})
+                        self.assertEqual(compare_metadata(context, metadata), [])
+                        for _ in range(2):
+                            outbox.push(db, self.group, unique="k", unique_for="1d")
+                        self.assertEqual(len(db.execute(table.select()).all()), 1)
 
 
 if __name__ == "__main__":
