@@ -16,7 +16,7 @@ from typing import (TYPE_CHECKING, Any, Callable, Generic, Iterator, Mapping, Na
 from . import _wire as wire
 from ._address import identity
 from ._caller import warn
-from ._values import Body, to_bytes
+from ._values import Body, Result, to_bytes
 
 if TYPE_CHECKING:
     from ._app import Function
@@ -155,6 +155,10 @@ class Call(Generic[R]):
         if self._sources:
             raise TypeError(f"this call of {self._name} needs results of others: push it")
         return json_bytes(self._text, "call")
+
+    def _value(self, result: Result) -> Any:
+        """Returns what the function has returned, from the result of its task."""
+        return result.value
 
     def _item(self, places: Mapping[Call[Any], int], batch: Any) -> Item:
         """Returns its task in a push in which the calls have these places."""

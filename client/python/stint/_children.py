@@ -32,7 +32,7 @@ class Children:
                  options: Mapping[str, Any]) -> None:
         check_options(options, OPTIONS | {"default"})
         self.group, common, given = check_name(group), traced(options), list(several(payloads))
-        self._calls = {at: one._result for at, one in enumerate(given) if isinstance(one, Call)}
+        self._calls = {at: one for at, one in enumerate(given) if isinstance(one, Call)}
         self.bodies = [one._body() if isinstance(one, Call) else to_bytes(one) for one in given]
         self.options = [{**self._options_of(one), **common} if isinstance(one, Call) else common
                         for one in given]
@@ -49,14 +49,15 @@ class Children:
 
     def values(self, ends: list[Result], default: Any) -> list[Any]:
         """Returns the result of the step: the value of each call, and the text of other tasks."""
-        return [default if end.state != "done" else end.value if at in self._calls
+        return [default if end.state != "done"
+                else self._calls[at]._value(end) if at in self._calls
                 else end.decode("utf-8", "surrogateescape") for at, end in enumerate(ends)]
 
     def load(self, values: list[Any], default: Any) -> list[Any]:
         """Returns the recorded values, converted by the annotations of the functions."""
-        for at, kind in self._calls.items():
-            if kind and at < len(values) and (default is ... or values[at] != default):
-                values[at] = kind.load(values[at], f"result[{at}]")
+        for at, call in self._calls.items():
+            if call._result and at < len(values) and (default is ... or values[at] != default):
+                values[at] = call._result.load(values[at], f"result[{at}]")
         return values
 
     def sum(self) -> int:

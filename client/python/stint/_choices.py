@@ -17,6 +17,11 @@ def fails_unknown_functions() -> bool:
     return _is_chosen("STINT_UNKNOWN_FUNCTION", "wait", "fail")
 
 
+def treats_tasks_as_functions() -> bool:
+    """Returns whether the same choice was made for Django, whose unknown tasks otherwise raise."""
+    return bool(os.environ.get("STINT_UNKNOWN_FUNCTION"))
+
+
 def records_failures() -> bool:
     """Returns whether the failure of a step without attempts is recorded (rule 4 of steps)."""
     return not _is_chosen("STINT_STEP_FAILURES", "record", "retry")

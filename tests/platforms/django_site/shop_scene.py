@@ -15,6 +15,10 @@ os.environ["DJANGO_SETTINGS_MODULE"] = "shop.settings"
 django.setup()
 
 
+def name_of(result):
+    return "/".join(result.id.rsplit(".", 1))
+
+
 class Scene(scene.Scene):
 
     @classmethod
@@ -32,6 +36,15 @@ class Scene(scene.Scene):
 
     def manage(self, *arguments):
         return self.launch("manage.py", *arguments)
+
+    def setUp(self):
+        self.queue = self._testMethodName[5:43]
+
+    def own(self, task, **changes):
+        return task.using(queue_name=self.queue, **changes)
+
+    def work(self, *options):
+        return self.manage("stint_worker", self.queue, *options)
 
     @staticmethod
     def finished(result):

@@ -21,23 +21,11 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from scene import TIMEOUT, until
 from shop import tasks
 from shop.models import Order
+from shop_scene import name_of
 from stint.django import Backend, run_attempt
 
 
-def name_of(result):
-    return "/".join(result.id.rsplit(".", 1))
-
-
 class Tasks(shop_scene.Scene):
-
-    def setUp(self):
-        self.queue = self._testMethodName[5:43]
-
-    def own(self, task, **changes):
-        return task.using(queue_name=self.queue, **changes)
-
-    def work(self, *options):
-        return self.manage("stint_worker", self.queue, *options)
 
     def test_a_result_is_ready_then_running_then_successful(self):
         result = self.own(tasks.hold, priority=-3).enqueue(path=str(self.home / "go"))
@@ -242,6 +230,7 @@ class Tasks(shop_scene.Scene):
             self.assertRaisesRegex(InvalidTask, "1 to 38", tasks.echo.using, queue_name=queue)
         for options, text in (({"broker": ""}, "unknown option 'broker'"),
                               ({"TASK_OPTIONS": {"unique": "a"}}, "sets unique itself"),
+                              ({"ENQUEUE_ON_COMMIT": "no"}, "True or False"),
                               ({"OUTBOX": True}, "must name a PostgreSQL")):
             with self.assertRaisesRegex(ImproperlyConfigured, text):
                 Backend("x", {"OPTIONS": options}).database

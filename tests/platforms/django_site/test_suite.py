@@ -24,9 +24,13 @@ scene = shop_scene.Scene
 
 
 class Patient(Backend):
-    """Has a long time-out, without the option that Django's tests do not expect."""
+    """Has a long time-out and no warning, without the options that Django's tests do not expect."""
 
     client = property(lambda self: scene.client)
+
+    def __init__(self, alias, params):
+        super().__init__(alias, params)
+        self.check = Backend(alias, {"OPTIONS": {"ENQUEUE_ON_COMMIT": False}}).check
 
     def discard_tasks(self):
         self.client.cancel(group="default")

@@ -3,60 +3,76 @@
     INSTALLED_APPS = [..., "stint.django"]
     TASKS = {"default": {"BACKEND": "stint.django.Backend"}}
 
-A queue is a group, and a task has a random unique key. The id of its result is "QUEUE.KEY", which
-is known before the broker has the task, and fits into a URL. The payload is a call in JSON. The
-broker deletes it when the task is done, so the result repeats the call.
+A queue is a group, and an enqueued task has a unique key: a random one, or a hash of the user's.
+The id of its result is "QUEUE.KEY", which is known before the broker has the task, and fits into a
+URL. The payload is a call in JSON. The broker deletes it when the task is done, so the result
+repeats the call.
+
+A prepared call can run many times, as on a schedule, so it has no key. Its payload is that of a
+function of an app, and the id of each run is "QUEUE.NUMBER", with the number of the task.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import datetime
 import functools
+import hashlib
 import json
 import math
 import os
 import re
 import secrets
-import socket
-import traceback
-from typing import Any, NoReturn, Optional
+from typing import Any, Optional
 
-from django import setup  # type: ignore[import]
-from django.apps import apps as registry  # type: ignore[import]
+from django.core import checks  # type: ignore[import]
 from django.core.exceptions import ImproperlyConfigured  # type: ignore[import]
-from django.db import close_old_connections, connections, reset_queries  # type: ignore[import]
-from django.tasks import Task, TaskContext, TaskResult, signals  # type: ignore[import]
+from django.db import connections  # type: ignore[import]
+from django.tasks import TaskResult, signals  # type: ignore[import]
 from django.tasks import TaskResultStatus as Status
-from django.tasks import task_backends
 from django.tasks.backends.base import BaseTaskBackend  # type: ignore[import]
-from django.tasks.base import TaskError  # type: ignore[import]
 from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist  # type: ignore[import]
 from django.utils import timezone  # type: ignore[import]
 from django.utils.json import normalize_json  # type: ignore[import]
-from django.utils.module_loading import import_string  # type: ignore[import]
 
-from .. import Client, Later, Over, Payload, Refused, outbox
+from .. import Client, Refused, outbox
+from .._app import places
+from .._calls import Item
+from .._keys import Task as Name
+from .._trace import traced
+from .._values import to_bytes
+from ..hooks import pushing
+from . import _commit
+from ._attempt import run_attempt
+from ._results import make_result, read_call, read_history, read_push_time
+from ._task import Task, merge
 
-OPTIONS = ("BROKER", "KEY_FILE", "OUTBOX", "TASK_OPTIONS", "TIMEOUT")
+__all__ = ["Backend", "Task", "run_attempt"]
+
+OPTIONS = ("BROKER", "ENQUEUE_ON_COMMIT", "KEY_FILE", "OUTBOX", "TASK_OPTIONS", "TIMEOUT")
 OWN_TASK_OPTIONS = {"delay", "priority", "unique", "unique_then"}
 VENDORS = ("postgresql", "sqlite")  # of databases that can have an outbox
 QUEUE = r"[A-Za-z0-9_][A-Za-z0-9._-]{0,37}"  # Django requires ids of less than 64 characters
 STATUSES = {"running": Status.RUNNING, "dead": Status.FAILED, "cancelled": Status.FAILED}
-FIELDS = {"key", "task", "args", "kwargs", "priority", "run_after", "enqueued_at"}  # of a call
-TIMES = ("enqueued_at", "started_at", "finished_at")
-#  The reason that a worker gives for an exception: a line with its class, and the traceback
-RAISED = re.compile(r"([\w.<>]+)(?::[^\n]*)?\n(?!caused by )(.*Traceback \(most recent.*)", re.S)
 
-#  Django creates a backend for each thread, and these share a connection to the broker.
-_connect = functools.lru_cache(maxsize=None)(Client)
+State = tuple[dict[str, Any], Status, Optional[str]]  # the call with its history; the last failure
+
+
+@functools.lru_cache(maxsize=32)
+def _connect(endpoint: Optional[str], key_file: Optional[str], timeout: Any,
+             default_endpoint: Optional[str]) -> Client:
+    """Django creates a backend for each thread, and these share a connection to the broker.
+
+    The last argument selects another client when a test has changed $STINT_BROKER.
+    """
+    return Client(endpoint, key_file, timeout=timeout)
 
 
 class Backend(BaseTaskBackend):  # type: ignore[misc]
     """Pushes Django's tasks to a broker, or into the outbox of the open transaction."""
 
     supports_async_task = supports_defer = supports_get_result = supports_priority = True
+    task_class = Task
 
     def __init__(self, alias: str, params: dict[str, Any]) -> None:
         super().__init__(alias, params)
@@ -66,12 +82,15 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
         for name in sorted(OWN_TASK_OPTIONS.intersection(self.options.get("TASK_OPTIONS", ()))):
             raise ImproperlyConfigured(
                 f"the backend sets {name} itself: remove it from TASK_OPTIONS of TASKS[{alias!r}]")
+        if not isinstance(choice := self.options.get("ENQUEUE_ON_COMMIT", False), bool):
+            raise ImproperlyConfigured(
+                f"ENQUEUE_ON_COMMIT of TASKS[{alias!r}] is True or False, not {choice!r}")
 
     @property
     def client(self) -> Client:
         """The client of the broker."""
         return _connect(self.options.get("BROKER"), self.options.get("KEY_FILE"),
-                        timeout=self.options.get("TIMEOUT", "5s"))
+                        self.options.get("TIMEOUT", "5s"), os.environ.get("STINT_BROKER"))
 
     @property
     def database(self) -> Any:
@@ -83,6 +102,16 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
                                        f" SQLite database in DATABASES, not {alias!r}")
         return connections[alias]
 
+    def check(self, **keywords: Any) -> list[Any]:
+        """Warns unless the settings say what happens to a task in a transaction."""
+        if "ENQUEUE_ON_COMMIT" in self.options or self.options.get("OUTBOX") is not None:
+            return []
+        return [checks.Warning(
+            f"A task of TASKS[{self.alias!r}] that is enqueued in a transaction can run before the"
+            " commit, and despite a rollback.", id="stint.W001",
+            hint="Add 'ENQUEUE_ON_COMMIT': True or an 'OUTBOX' to its OPTIONS. With"
+                 " 'ENQUEUE_ON_COMMIT': False, tasks are still pushed at once.")]
+
     def validate_task(self, task: Task) -> None:
         """Also checks that the name of the queue can be that of a group."""
         super().validate_task(task)
@@ -91,174 +120,120 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
                               " characters out of A-Z a-z 0-9 . _ - and do not begin with . or -")
 
     def enqueue(self, task: Task, args: Any, kwargs: Any) -> TaskResult:
-        """Returns when the task is durable, or is a part of the open transaction."""
+        """Returns when the task is durable, is a part of the transaction, or awaits its commit."""
         self.validate_task(task)
-        key, queue = secrets.token_hex(12), task.queue_name
+        queue, options = task.queue_name, self._options_of(task)
+        key = options.get("unique") or secrets.token_hex(12)
         call = {"key": key, "task": task.module_path, "args": normalize_json(args),
                 "kwargs": normalize_json(kwargs), "priority": task.priority,
                 "run_after": task.run_after and task.run_after.isoformat(),
                 "enqueued_at": timezone.now().isoformat()}
-        options = {"attempts": 1, **self.options.get("TASK_OPTIONS", {}), **_scheduling(task)}
-        database = self.database
-        if database is not None and _is_in_transaction(database):
-            outbox.push(database, queue, json.dumps(call), unique=key, **options)
-        else:
-            self.client.push(queue, json.dumps(call), unique=key, **options)
-        result = _make_result(self.alias, queue, call, Status.READY, task=task)
-        signals.task_enqueued.send(type(self), task_result=result)
+        item = Item(to_bytes(json.dumps(call)), traced(options))  # raises before the commit
+        result = make_result(self.alias, queue, call, Status.READY, task=task)
+        push = functools.partial(self._push, result, item.body, key)
+        if (database := self.database) is not None and _commit.is_in_transaction(database):
+            outbox._insert(database, queue, item, key)
+            signals.task_enqueued.send(type(self), task_result=result)
+        elif not (self.options.get("ENQUEUE_ON_COMMIT") and _commit.defer(result.id, call, push)):
+            push()
         return result
 
+    def _options_of(self, task: Task) -> dict[str, Any]:
+        """Returns the options for a push at this moment. Only a key of the user is among them."""
+        own = task.options if isinstance(task, Task) else {}  # it may come from another backend
+        options = merge({"attempts": 1}, self.options.get("TASK_OPTIONS", {}), own,
+                        _scheduling(task))
+        if key := options.pop("unique", None):
+            options["unique"] = hashlib.sha256(key.encode(errors="surrogatepass")).hexdigest()[:24]
+        else:
+            options.pop("unique_then", None)
+        return options
+
+    def _push(self, result: TaskResult, body: bytes, key: str) -> None:
+        queue, place = result.task.queue_name, places[-1] if places else None
+        options: Any = {**self._options_of(result.task), "unique": key}
+        if place:
+            with pushing(queue, 1) as push:
+                push.note(place._add(queue, [Item(body, push.extend(traced(options)))])[0].number)
+        else:
+            self.client.push(queue, body, **options)
+        signals.task_enqueued.send(type(self), task_result=result)
+        if place:
+            place._run()
+
     def get_result(self, result_id: str) -> TaskResult:
-        """Returns the present state of a task, from the outbox or from the broker."""
-        if not (parts := re.fullmatch(rf"({QUEUE})\.([0-9a-f]{{24}})", str(result_id))):
+        """Returns the present state of a task, from its transaction, the outbox or the broker."""
+        parts = re.fullmatch(rf"({QUEUE})\.([0-9a-f]{{24}}|([1-9][0-9]{{0,17}}))", str(result_id))
+        if not parts:
             raise TaskResultDoesNotExist(result_id)
-        queue, key = parts.groups()
-        if self.database is not None and (row := outbox.find(self.database, f"{queue}/{key}")):
-            return _make_result(self.alias, queue, json.loads(row.payload),
-                                Status.READY if row.error is None else Status.FAILED, row.error)
+        queue, key, number = parts.groups()
+        state = self._find_run(queue, int(number)) if number else self._find_key(queue, key)
+        if not state:
+            raise TaskResultDoesNotExist(result_id)
+        call, status, reason = state
+        return make_result(self.alias, queue, {**call, "key": key}, status, reason)
+
+    def _find_run(self, queue: str, number: int) -> Optional[State]:
+        """Numbers are easy to guess, so they reveal no task that has a key in its id."""
+        state = self._ask(queue, number)
+        return state if state and state[0]["key"] == str(number) else None
+
+    def _find_key(self, queue: str, key: str) -> Optional[State]:
+        """A refused row comes last, because the broker may have another task with its key."""
+        if call := _commit.find(f"{queue}.{key}"):
+            return call, Status.READY, None
+        name = f"{queue}/{key}"
+        row = None if self.database is None else outbox.find(self.database, name)
+        if not row or not (call := read_call(row.payload, 0)):
+            return self._ask(queue, name)
+        if row.error is None:
+            return call, Status.READY, None
+        return self._ask(queue, name) or (call, Status.FAILED, row.error)
+
+    def _ask(self, queue: str, name: Name) -> Optional[State]:
         try:
-            return _make_result(self.alias, queue, *self._ask_broker(f"{queue}/{key}"))
+            return _ask_place(queue, name) if places else self._ask_broker(queue, name)
         except Refused as error:
             if error.code == "unknown":
-                raise TaskResultDoesNotExist(result_id) from None
+                return None
             raise
 
-    def _ask_broker(self, name: str) -> tuple[dict[str, Any], Status, Optional[str]]:
-        """Returns the call of a task with its history, its status, and its last failure."""
+    def _ask_broker(self, queue: str, name: Name) -> Optional[State]:
         shown, now, payload = self.client.show(name), timezone.now(), b""
+        number, pushed_at = shown["task"], read_push_time(shown)
+        if shown["group"] != queue:
+            return None
         if shown["state"] != "done":
             with contextlib.suppress(Refused):  # the task may be done by now
-                payload = self.client.payload(shown["task"])
-        last = self.client.result(shown["task"])
-        if last.state == "done":
-            return json.loads(last), Status.SUCCESSFUL, None
-        call = json.loads(payload or self.client.payload(shown["task"]))  # raises the refusal
+                payload = self.client.payload(number)
+        last = self.client.result(number)
+        is_done = last.state == "done"
+        #  Without a payload, the second request raises the refusal
+        call = read_call(last if is_done else payload or self.client.payload(number), number)
+        if not call or is_done:
+            return (call, Status.SUCCESSFUL, None) if call else None
+        call["enqueued_at"] = call["enqueued_at"] or pushed_at
         status = STATUSES.get(shown["state"], Status.READY)
         has_failed = status == Status.FAILED or shown["failures"]
-        return ({**call, **_history(shown, now, call["enqueued_at"])}, status,
+        return ({**call, **read_history(shown, now, call["enqueued_at"])}, status,
                 (last.decode(errors="replace") or shown["state"]) if has_failed else None)
 
 
-def _is_in_transaction(database: Any) -> bool:
-    """Opens no connection, so that a push outside of a transaction needs no database."""
-    if database.connection is None:
-        return bool(database.in_atomic_block or not database.settings_dict["AUTOCOMMIT"])
-    return bool(database.in_atomic_block or not database.get_autocommit())
+def _ask_place(queue: str, name: Name) -> Optional[State]:
+    """Django has no call that waits for a result, so this one lets the simulated time pass."""
+    task = places[-1]._await(name)
+    call = read_call(task.end if task.end and task.state == "done" else task.item.body, task.number)
+    if not call or task.group != queue:
+        return None
+    if task.state == "done":
+        return call, Status.SUCCESSFUL, None
+    return ({**call, "worker_ids": [""] * task.attempts}, STATUSES.get(task.state, Status.READY),
+            None if task.end is None else task.end.decode(errors="replace"))
 
 
 def _scheduling(task: Task) -> dict[str, Any]:
     """Returns the options for run_after and the priority. Only priority 0 becomes the default."""
     seconds = task.run_after.timestamp() - timezone.now().timestamp() if task.run_after else 0
-    return {"priority": 5 + int(math.copysign(math.ceil(abs(task.priority) / 25), task.priority)),
-            "delay": datetime.timedelta(seconds=seconds) if seconds > 0 else None}
-
-
-def _history(shown: dict[str, Any], now: datetime.datetime, enqueued_at: str) -> dict[str, Any]:
-    """Returns the times and workers of a task that is not done. The broker reports ages."""
-    def ago(age_ms: int) -> str:
-        return max(now - datetime.timedelta(milliseconds=age_ms),
-                   datetime.datetime.fromisoformat(enqueued_at)).isoformat()
-
-    attempts = list(shown.get("past", ()))
-    if shown["state"] == "running":
-        attempts.append({"began": shown.get("ran", 0), "worker": shown["worker"]})
-    workers = [attempt.get("worker", "") for attempt in attempts]
-    return {"started_at": ago(attempts[-1]["began"]) if attempts else None,
-            "finished_at": ago(shown["ended"]) if "ended" in shown else None,
-            "worker_ids": [""] * (shown["attempts"] - len(workers)) + workers}
-
-
-def _read_error(reason: str) -> TaskError:
-    """Returns a failure. If the task has raised no exception, its class is stint.Failed."""
-    if not (raised := RAISED.fullmatch(reason)):
-        return TaskError(exception_class_path="stint.Failed", traceback=reason)
-    path = raised[1] if "." in raised[1] else f"builtins.{raised[1]}"
-    return TaskError(exception_class_path=path, traceback=raised[2])
-
-
-def _read_time(text: Optional[str]) -> Optional[datetime.datetime]:
-    return datetime.datetime.fromisoformat(text) if text else None
-
-
-def _import_task(path: str) -> Task:
-    if not isinstance(task := import_string(path), Task):
-        raise Refused(f"{path} is not a task: decorate it with django.tasks.task")
-    return task
-
-
-def _restore_task(alias: str, queue: str, call: dict[str, Any]) -> Task:
-    """Returns a task as it was enqueued, even if this release lacks its function or queue."""
-    def missing(*arguments: Any, **keywords: Any) -> NoReturn:
-        raise ImportError(f"the task {call['task']} does not exist in this release")
-
-    try:
-        found = _import_task(call["task"])
-        task = object.__new__(type(found))  # the constructor would validate it
-        fields = {field.name: getattr(found, field.name) for field in dataclasses.fields(found)}
-    except (ImportError, Refused):
-        missing.__module__, _, missing.__name__ = call["task"].rpartition(".")
-        missing.__qualname__ = missing.__name__
-        task, fields = object.__new__(Task), {"func": missing, "takes_context": False}
-    fields.update(priority=call["priority"], queue_name=queue, backend=alias,
-                  run_after=_read_time(call["run_after"]))
-    for name, value in fields.items():
-        object.__setattr__(task, name, value)
-    return task
-
-
-def _make_result(alias: str, queue: str, call: dict[str, Any], status: Status,
-                 reason: Optional[str] = None, task: Optional[Task] = None) -> TaskResult:
-    task = task or _restore_task(alias, queue, call)
-    times = {name: _read_time(call.get(name)) for name in TIMES}
-    result = TaskResult(
-        task=task, id=f"{queue}.{call['key']}", status=status, backend=alias, args=call["args"],
-        kwargs=call["kwargs"], errors=[] if reason is None else [_read_error(reason)],
-        worker_ids=call.get("worker_ids", []), last_attempted_at=times["started_at"], **times)
-    object.__setattr__(result, "_return_value", call.get("return_value"))  # as Django's backends
-    return result
-
-
-def run_attempt(alias: str, payload: Payload) -> str:
-    """Is the handler of workers. It treats database connections as Django does for a request."""
-    if not registry.ready:  # in a process that was not forked
-        setup()
-    reset_queries()
-    close_old_connections()
-    try:
-        return _run(alias, payload)
-    finally:
-        close_old_connections()
-
-
-def _read_call(payload: Payload) -> dict[str, Any]:
-    with contextlib.suppress(ValueError):
-        if isinstance(call := json.loads(payload), dict) and call.keys() >= FIELDS:
-            return call
-    raise Refused(f"the payload is not from Django's enqueue(): {payload.group} is a queue of"
-                  " Django, so push other tasks to another group")
-
-
-def _run(alias: str, payload: Payload) -> str:
-    sender, call = type(task_backends[alias]), _read_call(payload)
-    _import_task(call["task"])  # fails the attempt with the reason
-    call["started_at"] = timezone.now().isoformat()
-    call["worker_ids"] = [""] * (payload.attempt - 1) + [f"{socket.gethostname()}/{os.getpid()}"]
-    describe = functools.partial(_make_result, alias, payload.group, call)
-    result = describe(Status.RUNNING)
-    signals.task_started.send(sender, task_result=result)
-    context = [TaskContext(task_result=result)] if result.task.takes_context else []
-    try:
-        value = normalize_json(result.task.call(*context, *result.args, **result.kwargs))
-    except (Later, Over):
-        raise
-    except BaseException as error:
-        call["finished_at"] = timezone.now().isoformat()
-        result = describe(Status.FAILED)
-        result.errors.append(TaskError(
-            exception_class_path=f"{type(error).__module__}.{type(error).__qualname__}",
-            traceback=traceback.format_exc()))
-        signals.task_finished.send_robust(sender, task_result=result)
-        raise
-    call.update(return_value=value, finished_at=timezone.now().isoformat())
-    signals.task_finished.send_robust(sender, task_result=describe(Status.SUCCESSFUL))
-    return json.dumps(call)
+    priority = 5 + int(math.copysign(math.ceil(abs(task.priority) / 25), task.priority))
+    delay = {"delay": datetime.timedelta(seconds=seconds)} if seconds > 0 else {}
+    return {"priority": priority, **delay}

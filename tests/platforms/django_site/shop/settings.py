@@ -18,8 +18,9 @@ def backend(queues, **options):
 TASKS = {
     "default": backend([], OUTBOX="default"),
     "lite": backend([], OUTBOX="lite"),
-    "direct": backend(["default", "mail.fast"]),
-    "retrying": backend([], TASK_OPTIONS={"attempts": 2, "backoff": "1ms"}),
-    "limited": backend([], TASK_OPTIONS={"time_limit": "100ms"}),
+    "deferring": backend([], ENQUEUE_ON_COMMIT=True),
+    "direct": backend(["default", "mail.fast"], ENQUEUE_ON_COMMIT=False),
+    "retrying": backend([], ENQUEUE_ON_COMMIT=True, TASK_OPTIONS={"attempts": 2, "backoff": "1ms"}),
+    "limited": backend([], ENQUEUE_ON_COMMIT=True, TASK_OPTIONS={"time_limit": "100ms"}),
     "other": {"BACKEND": "django.tasks.backends.dummy.DummyBackend"},
 }
