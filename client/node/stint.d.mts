@@ -628,6 +628,24 @@ export interface AppFunction<List extends unknown[] = any[], Returned = any> {
     options(options: FunctionOptions): AppFunction<List, Returned>;
 }
 
+export type BulkOptions = FunctionOptions & {
+    /** The most rows of a call, up to 4096; 100 by default. */
+    size?: number;
+    /** How long the first row of a call waits for others, up to 10 s; 50 ms by default. */
+    wait?: Span;
+};
+
+type ValueOfRow<Values> = Values extends readonly (infer Value)[] ? Exclude<Value, Error> : void;
+
+/** A bulk function. Calling it takes a list of rows, and each of its tasks has one row. */
+export interface BulkFunction<Row = any, Returned = any>
+    extends Omit<AppFunction<[row: Row], ValueOfRow<Awaited<Returned>>>, "options"> {
+    (rows: Row[], signal?: AbortSignal): Returned;
+
+    /** Returns the function with other options for its tasks. */
+    options(options: FunctionOptions): BulkFunction<Row, Returned>;
+}
+
 type Registered<Work> =
     Work extends (...args: infer List) => infer Returned ? AppFunction<List, Returned> : never;
 
@@ -663,6 +681,20 @@ export class App {
      */
     function<Work extends Function>(name: string, work: Work, options?: FunctionOptions):
         Registered<Work>;
+
+    /**
+     * Registers a function that gets the rows of several tasks in one call. Each task is pushed
+     * with one row. The function returns a value or an error for each row, or nothing. If a call
+     * fails as a whole, its halves are called; only a row that fails alone uses an attempt. The
+     * signal is aborted at the time limit, and when all rows are cancelled.
+     *
+     * @example
+     * const double = app.bulk("double", (numbers: number[]) => numbers.map((one) => 2 * one));
+     * console.log(await (await double.push(21)).wait());
+     */
+    bulk<Row, Returned extends readonly unknown[] | void | Promise<readonly unknown[] | void>>(
+        name: string, work: (rows: Row[], signal: AbortSignal) => Returned, options?: BulkOptions):
+        BulkFunction<Row, Returned>;
 
     /**
      * Returns the function with this name, whose code may be only in the workers.

@@ -81,3 +81,14 @@ app.teardown(connect);
 await app.serve({ setup: app.handler.setup, teardown: () => {} });
 // @ts-expect-error: a set-up gets no arguments
 app.setup((port: number) => port);
+
+const measure = app.bulk("measure", async (texts: string[], signal) =>
+    texts.map((text) => (signal.aborted ? new Error("late") : text.length)), { size: 8, attempts: 2 });
+const insert = app.bulk("insert", (rows: { id: number }[]) => {}, { wait: "1s" });
+is<number>()(await (await measure.options({ delay: "5m" }).push("one")).wait());
+is<(number | Error)[]>()(await measure(["one", "two"]));
+await insert.pushAll([[{ id: 1 }], [{ id: measure.prepare("two") }]]);
+// @ts-expect-error: a task has one row
+await measure.push(["one", "two"]);
+// @ts-expect-error: the function returns one value for all rows
+app.bulk("count", (rows: string[]) => rows.length);

@@ -2,7 +2,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 import dataclasses
 import uuid
-from typing import Any
+from typing import Any, Union
 
 import stint
 
@@ -27,6 +27,31 @@ async def count(receipt: Receipt) -> int:
 @app.function
 def anything(value: Any) -> Any:
     return value
+
+
+@app.bulk(size=10)
+def totals(receipts: list[Receipt]) -> list[Union[int, Exception]]:
+    return [receipt.total for receipt in receipts]
+
+
+@app.bulk
+async def lengths(names: list[str]) -> list[int]:
+    return [len(name) for name in names]
+
+
+@app.bulk
+async def store(receipts: list[Receipt]) -> None:
+    pass
+
+
+def push_rows(receipt: Receipt) -> int:
+    totals([receipt])
+    store.options(delay="1h").push(receipt).wait()
+    store.push([receipt])  # wrong
+    totals.push(7)  # wrong
+    print(totals.push(receipt).wait().upper())  # wrong
+    print(lengths.push("ann").wait().upper())  # wrong
+    return totals.push(receipt).wait() + lengths.push("ann").wait()
 
 
 def push(order: uuid.UUID) -> list[int]:

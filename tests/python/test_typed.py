@@ -117,6 +117,11 @@ def hidden() -> None:
     stint.current().step("half", half)
 
 
+@app.bulk(wait="1ms")
+def doubled(lines: list[Line]) -> list[Union[Decimal, Exception]]:
+    return [2 * line.price or stint.Refused("free") for line in lines]
+
+
 class Anywhere:
     """What holds with a broker and in place."""
 
@@ -147,6 +152,16 @@ class Anywhere:
                          "wrong argument for total: prices[0]: invalid decimal string")
         self.assertRegex(self.reason(wrong.push([])), "^wrong has run, but its result cannot be"
                          " recorded: result.price: expected decimal, got array")
+
+    def test_each_row_of_a_bulk_function_is_converted(self):
+        good, free = doubled.push_many([(ORDER.lines[0],), (Line(Size.LARGE, Decimal()),)])
+        for handle in good, doubled.push(size=Size.SMALL, price=Decimal("1.50")):
+            self.assertEqual(repr(handle.wait()), "Decimal('3.00')")
+        self.assertEqual(self.reason(free), "free")
+        self.assertEqual(self.reason(stint.Function(app, "doubled", None, {}).push(size="s")),
+                         "wrong argument for doubled: row: object missing required field price")
+        with self.assertRaisesRegex(TypeError, "doubled: row.size: expected str, got int"):
+            doubled.push(Line(1, Decimal()))
 
     def test_a_step_whose_annotation_is_unknown_does_not_run(self):
         self.assertRegex(self.reason(hidden.push()), "the annotation of the result of the step half"

@@ -4,8 +4,9 @@
 import { EventEmitter } from "node:events";
 
 import { toBytes } from "./bodies.mjs";
+import { makeBulk } from "./bulk.mjs";
 import { Call, Known, replaceOptions } from "./calls.mjs";
-import { dispatch, findMisfit } from "./dispatch.mjs";
+import { BULK, dispatch, findMisfit } from "./dispatch.mjs";
 import { Failed } from "./errors.mjs";
 import { WORKS, findPlace } from "./in_place.mjs";
 import { checkName, checkTask } from "./names.mjs";
@@ -14,7 +15,7 @@ import { Remote } from "./remote.mjs";
 import { readLimit, within } from "./terms.mjs";
 import { fromRecord } from "./values.mjs";
 import { runAll } from "./worker/life.mjs";
-import { SERVING } from "./worker/load.mjs";
+import { FUNCTIONS, SERVING } from "./worker/load.mjs";
 import { serve } from "./worker/serve.mjs";
 
 const EVENTS = ["done", "dead", "cancelled", "unknown"];
@@ -106,6 +107,7 @@ export class App extends EventEmitter {
         this.group = checkName(group, "group");
         this.handler = (payload) => dispatch(this[WORKS], payload);
         Object.defineProperty(this.handler, SERVING, { value: () => this.#describeWorker() });
+        Object.defineProperty(this.handler, FUNCTIONS, { value: this[WORKS] });
         this.#settings = settings;
         this.on("newListener", (event) => {
             if (typeof event === "string" && ![...EVENTS, ...OF_NODE].includes(event))
@@ -128,6 +130,11 @@ export class App extends EventEmitter {
         return this.#functions.get(name);
     }
 
+    //  Registers a function that gets the rows of up to `size` tasks in one call.
+    bulk(name, work, { size, wait, ...options } = {}) {
+        return this.function(name, makeBulk(name, work, { size, wait }), options);
+    }
+
     //  Returns the function with this name, whose code may be only in the workers.
     named(name) {
         return this.#functions.get(checkName(name, "name of a function")) ??
@@ -142,7 +149,7 @@ export class App extends EventEmitter {
             return new Call(this.group, name, args, options);
         };
         const here = (...args) => {
-            if (work) return work(...args);
+            if (work) return (work[BULK]?.work ?? work)(...args);
             throw new TypeError(`this program has only the name of ${name}: push it`);
         };
         return Object.assign(Object.defineProperty(here, "name", { value: name }), {

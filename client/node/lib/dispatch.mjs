@@ -19,12 +19,17 @@ const FIELDS = new Map([["function", (value) => typeof value === "string"], ["ar
 
 const running = new AsyncLocalStorage();
 
+export const BULK = Symbol("bulk"); //  The property that marks a bulk function (bulk.mjs)
+
+//  Calls a function for which current throws.
+export const outsideTask = (work) => running.run(undefined, work);
+
 //  Returns the payload of the task whose function calls it.
 export function current() {
     const payload = running.getStore();
     if (payload) return payload;
     throw new Error("current () is for a function that runs as a task: push it, in a test after " +
-        "inPlace ()");
+        "inPlace ()\na bulk function has several tasks, so it has neither current () nor steps");
 }
 
 const noCall = (why) =>
@@ -76,7 +81,10 @@ async function fill(call, payload) {
 }
 
 //  Returns what is wrong with these arguments for a function, or undefined.
-export function findMisfit(name, { length }, args) {
+export function findMisfit(name, { length, [BULK]: bulk }, args) {
+    if (bulk && args.length !== 1)
+        return `wrong arguments for ${name}: a task of a bulk function has one row, which is one ` +
+            "argument, or keywords only";
     if (args.length >= length) return undefined;
     return `wrong arguments for ${name}: it takes ${length}, and gets ${args.length}; ` +
         "a parameter is optional if it has a default value";
@@ -105,7 +113,7 @@ function findWork(works, { function: name }, task, final) {
 }
 
 //  Another attempt would repeat the work and fail in the same way, so an error is final.
-function toResult(name, value) {
+export function toResult(name, value) {
     if (value === undefined) return toBytes(null);
     try {
         if (ArrayBuffer.isView(value)) return toRecord(value, "it");
@@ -115,15 +123,29 @@ function toResult(name, value) {
     }
 }
 
+//  Keyword arguments of Python become one object behind the others.
+const listArguments = ({ args, kwargs }) => (Object.keys(kwargs).length ? [...args, kwargs] : args);
+
+function checkArguments(call, work) {
+    const misfit = findMisfit(call.function, work, listArguments(call));
+    if (misfit) throw new Refused(misfit);
+}
+
+//  Returns the row in a task of a bulk function. Only a row with inputs needs its payload.
+export async function readRow(name, work, body, makePayload) {
+    const call = readCall(body);
+    if (call.function !== name) throw new Refused("invalid payload: it names two functions");
+    checkArguments(call, work);
+    if (call.inputs.length) await fill(call, makePayload());
+    return listArguments(call)[0];
+}
+
 //  Runs the call in a payload, and returns its result. `works` has the functions by their names.
 //  With `final` there is no other worker.
 export async function dispatch(works, payload, { final = false } = {}) {
     const call = readCall(payload);
     const work = findWork(works, call, payload.task, final);
-    //  Keyword arguments of Python become one object behind the others
-    const list = () => (Object.keys(call.kwargs).length ? [...call.args, call.kwargs] : call.args);
-    const misfit = findMisfit(call.function, work, list());
-    if (misfit) throw new Refused(misfit);
+    checkArguments(call, work);
     if (call.inputs.length) await fill(call, payload);
-    return toResult(call.function, await running.run(payload, () => work(...list())));
+    return toResult(call.function, await running.run(payload, () => work(...listArguments(call))));
 }

@@ -5,14 +5,14 @@ from __future__ import annotations
 import copy
 import functools
 import sys
-from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Generic, Iterable, Optional, Sequence,
-                    TypeVar, Union, cast, overload)
+from typing import (TYPE_CHECKING, Any, Callable, Coroutine, Generic, Iterable, Optional, Protocol,
+                    Sequence, TypeVar, Union, cast, overload)
 
 from ._calls import Call, Item, Known, plan
 from ._dispatch import Dispatcher, Work
 from ._errors import Error, Failed, Refused
 from ._options import Options
-from ._terms import OTHER_NAMES, Limit, check_name, check_task, seconds, terms
+from ._terms import OTHER_NAMES, Limit, Span, check_name, check_task, seconds, terms
 from ._values import Result
 from .hooks import pushing
 
@@ -32,6 +32,7 @@ else:
 P = ParamSpec("P")
 R = TypeVar("R", covariant=True)
 T = TypeVar("T")
+Row = TypeVar("Row")
 Self = TypeVar("Self", bound="Function[..., Any]")
 F = TypeVar("F", bound=Callable[[], Any])
 Listener = Callable[["Handle[Any]", Any], Any]
@@ -310,6 +311,22 @@ class Function(Generic[P, R]):
 
 if TYPE_CHECKING:
     Async = Function[P, Coroutine[Any, Any, T]]  # the result of its task is that of the coroutine
+    Awaited = Union[Coroutine[Any, Any, T], T]
+    Ends = Sequence[Union[T, Exception]]
+
+    class Bulk(Function[[Row], T]):
+        """A bulk function is pushed with one row, and called with a list."""
+
+        def __call__(self, rows: list[Row], /) -> Any: ...  # type: ignore[override]
+
+    class RegisterBulk(Protocol):
+        """The decorator that App.bulk returns for options."""
+
+        @overload
+        def __call__(self, work: Callable[[list[Row]], Awaited[None]], /) -> Bulk[Row, None]: ...
+
+        @overload
+        def __call__(self, work: Callable[[list[Row]], Awaited[Ends[T]]], /) -> Bulk[Row, T]: ...
 
 
 class App:
@@ -378,6 +395,47 @@ class App:
             return self._functions[called]
 
         return register if work is None else register(work)
+
+    @overload
+    def bulk(self, work: Callable[[list[Row]], Awaited[None]], /, *, size: int = ...,
+             wait: Span = ..., name: Optional[str] = None,
+             **options: Unpack[Options]) -> Bulk[Row, None]: ...  # type: ignore[misc]
+
+    @overload
+    def bulk(self, work: Callable[[list[Row]], Awaited[Ends[T]]], /, *, size: int = ...,
+             wait: Span = ..., name: Optional[str] = None,
+             **options: Unpack[Options]) -> Bulk[Row, T]: ...  # type: ignore[misc]
+
+    @overload
+    def bulk(self, /, *, size: int = ..., wait: Span = ..., name: Optional[str] = None,
+             **options: Unpack[Options]) -> RegisterBulk: ...  # type: ignore[misc]
+
+    def bulk(self, work: Optional[Callable[..., Any]] = None, /, *, size: int = 100,
+             wait: Span = "50ms", name: Optional[str] = None, **options: Any) -> Any:
+        """Registers a function that gets the rows of up to size tasks in one call.
+
+        Each task is pushed with one row, which waits for others at most for the time wait. The
+        function returns a list with a value or an exception for each row, or None. If a call fails
+        as a whole, its halves are called; only a row that fails alone uses an attempt.
+
+        >>> app = stint.App("sums")
+        >>> @app.bulk(size=500)
+        ... def double(numbers):
+        ...     return [2 * number for number in numbers]
+        >>> with stint.in_place():
+        ...     double.push(21).wait()
+        42
+        """
+        from ._bulk import BulkWork, check_function, read_limits
+        limits, register = read_limits(size, wait), self.function(name=name, **options)
+
+        def register_bulk(work: Callable[..., Any]) -> Function[..., Any]:
+            one = register(check_function(work))
+            one._work = self.handler.works[one.name] = BulkWork(
+                one.name, work, self._is_typed, limits)
+            return one
+
+        return register_bulk if work is None else register_bulk(work)
 
     def setup(self, function: F) -> F:
         """Has each process of a worker call a function or a coroutine function before any task.

@@ -45,7 +45,8 @@ def current() -> Payload:
     payload = running.get()
     if payload is None:
         raise Error("stint.current() is for a function that runs as a task: push it, in a test"
-                    " under  with stint.in_place():")
+                    " under  with stint.in_place():\na bulk function has several tasks, so it has"
+                    " neither current() nor steps")
     return payload
 
 
@@ -111,6 +112,8 @@ def _fill(call: dict[str, Any], task: int, inputs: Sequence[Result]) -> None:
 class Work:
     """A function with its name, and what it takes."""
 
+    call_alone: Optional[Callable[[Payload], Any]] = None  # the handler of a bulk function
+
     def __init__(self, name: str, function: Callable[..., Any], is_typed: bool = False) -> None:
         self.name, self.function, self.is_typed = name, function, is_typed
         self.awaits = inspect.iscoroutinefunction(function)
@@ -123,8 +126,8 @@ class Work:
         """Its annotations, if they count. They are read late, and may name later classes."""
         if not self.is_typed:
             return None
-        from ._types import Signature
-        return Signature(self.name, self.function)
+        from ._types import RowSignature, Signature
+        return (RowSignature if self.call_alone else Signature)(self.name, self.function)
 
     def read(self, call: dict[str, Any]) -> tuple[Sequence[Any], Mapping[str, Any]]:
         """Returns the arguments for the function, or raises Refused."""
@@ -193,6 +196,8 @@ class Dispatcher:
         call = vars(payload).pop("_call", None) or read_call(payload)
         work = self._find(call, payload)
         payload._is_typed = work.is_typed
+        if work.call_alone:
+            return work.call_alone(payload)
         if work.awaits:
             return self._await(work, call, payload)
         if call["inputs"]:

@@ -84,7 +84,7 @@ class Peer:
         self._is_unresolved = False  # True if it has found no IPv4 address
         self._starved = False  # True if the last attempt to connect lacked descriptors
         self._failed = 0  # pauses since a broker has served
-        self._due = 0.0  # when advance() has something to do
+        self._next_at = 0.0  # when advance() has something to do
         self._since = time.monotonic()  # from when on it has waited for a broker
         self._has_warned = False  # that the broker is away
         self._context: Optional[zmq.Context[zmq.Socket[bytes]]] = None
@@ -150,7 +150,7 @@ class Peer:
         """Keeps a connection in the running event loop until it is cancelled."""
         import asyncio  # a blocking client does not load it
         loop = asyncio.get_running_loop()
-        self._watcher, self._due = loop, 0
+        self._watcher, self._next_at = loop, 0
         self._on_change = lambda: None if changed.done() else changed.set_result(None)
         try:
             while True:
@@ -164,12 +164,12 @@ class Peer:
 
         Raises an exception that has ended the connection.
         """
-        while time.monotonic() >= self._due:
+        while time.monotonic() >= self._next_at:
             if not self._socket:
                 self._connect()
             elif not self._talk():
                 self._reconnect()
-        return self._due
+        return self._next_at
 
     def resume(self, away: float) -> None:
         """Goes on after so many seconds without advance(), which are no silence of the broker.
@@ -189,7 +189,7 @@ class Peer:
             self.ready, self._is_probing = False, True
         if self._is_over and not self._error or not self._socket:
             self._disconnect()
-            self._due = 0
+            self._next_at = 0
 
     def leave(self) -> None:
         """Says BYE, and returns when that is sent, or after a second."""
@@ -229,7 +229,7 @@ class Peer:
         if self._about or self._starved or self.blocks or self.holds_tasks():
             self._failed = min(self._failed, wire.ELECTION_WAITS)
         now = time.monotonic()
-        self._due = now + backoff(self._failed, self._random.getrandbits(32)) / 1000
+        self._next_at = now + backoff(self._failed, self._random.getrandbits(32)) / 1000
         self._failed += 1
         if not (served or self._has_warned) and now >= max(self._since, self.known) + self.patience:
             self._has_warned = True
@@ -253,7 +253,7 @@ class Peer:
         self._route = Route(self.endpoint, socket, self._watcher, self._read, self.blocks)
         self._socket = socket
         try:
-            self._open(socket, six)
+            self._dial(socket, six)
         except (OSError, ValueError) as error:  # the key file is being replaced
             log.warning("%s", error)
             self._end()
@@ -269,7 +269,7 @@ class Peer:
         self._context = self._context or zmq.Context()
         return self._context
 
-    def _open(self, socket: zmq.Socket[bytes], six: bool) -> None:
+    def _dial(self, socket: zmq.Socket[bytes], six: bool) -> None:
         retry_ms = NEVER_MS if self.blocks else min(RETRY_MS << min(self._failed, 16), RETRY_MAX_MS)
         for option, value in ((zmq.SNDHWM, 0),  # unanswered messages are kept here anyway
                               (zmq.LINGER, 0), (zmq.IMMEDIATE, 1), (zmq.RECONNECT_IVL, retry_ms),
@@ -366,12 +366,12 @@ class Peer:
             return False
         if now >= self._sent + self.beat:
             self.remind()
-        self._due = 0 if self._is_over else min(
+        self._next_at = 0 if self._is_over else min(
             lost_at, (self._sent if self.ready else now) + self.beat)
         return True
 
     def _hurry(self) -> None:
-        self._due = 0
+        self._next_at = 0
         self._on_change()
 
     def _end(self) -> None:

@@ -14,7 +14,7 @@ import re
 import sys
 import types
 import typing
-from typing import Any, Callable, Mapping, Optional, Sequence
+from typing import Any, Callable, Mapping, Optional, Sequence, Union
 
 from ._calls import Call, Known, read_signature
 
@@ -27,6 +27,8 @@ Refer = Callable[[Any], Any]  # returns what stands for a call or a handle
 
 BYTES = bytes, bytearray, memoryview
 AWAITABLES = collections.abc.Awaitable, collections.abc.Coroutine
+NONE = type(None)
+UNIONS = Union, getattr(types, "UnionType", Union)
 PLACE = re.compile(r"(.*?)(?: - at `(key` in `)?\$([^`]*)`)?", re.S)  # in an error of msgspec
 MASKED = re.compile(r"Secret\w*\(b?'\*{10}'\)")  # in the repr() of a model
 
@@ -139,7 +141,22 @@ def _find_globals(function: Any) -> dict[str, Any]:
     return getattr(function, "__globals__", None) or getattr(module, "__dict__", {})
 
 
-def _resolve(annotation: Any, function: Any, what: str) -> Optional[Type]:
+def _list_members(kind: Any) -> tuple[Any, ...]:
+    return typing.get_args(kind) if typing.get_origin(kind) in UNIONS else (kind,)
+
+
+def _find_element(kind: Any) -> Any:
+    """Returns the type of a row, or of its value, from that of a list. Exceptions are no values."""
+    found: list[Any] = []
+    for member in _list_members(kind):
+        inner = member if member is NONE else (*typing.get_args(member), Any)[0]
+        found += [one for one in _list_members(inner)
+                  if typing.get_origin(one) or not isinstance(one, type)
+                  or not issubclass(one, BaseException)]
+    return Union[tuple(found) or NONE]
+
+
+def _resolve(annotation: Any, function: Any, what: str, of_rows: bool = False) -> Optional[Type]:
     """Returns the type for an annotation of a function, or None if it says nothing."""
     if annotation is inspect.Signature.empty:
         return None
@@ -150,6 +167,7 @@ def _resolve(annotation: Any, function: Any, what: str) -> Optional[Type]:
             kind = typing.get_args(kind)[-1]
         if kind is typing.NoReturn or kind is getattr(typing, "Never", typing.NoReturn):
             return None
+        kind = _find_element(kind) if of_rows else kind
         msgspec.json.Decoder(kind)
     except NameError as error:
         raise TypeError(f"the annotation of {what} cannot be resolved: {error}; define or import it"
@@ -159,17 +177,19 @@ def _resolve(annotation: Any, function: Any, what: str) -> Optional[Type]:
     return Type(kind)
 
 
-def find_result(function: Callable[..., Any], what: str) -> Optional[Type]:
+def find_result(function: Callable[..., Any], what: str, of_rows: bool = False) -> Optional[Type]:
     """Returns the type of what a function returns. A class returns its instances."""
     inner = function.func if isinstance(function, functools.partial) else function
     if isinstance(inner, type):
         return _resolve(inner, inner, what)
     signature = read_signature(inner, follow_wrapped=True)
-    return _resolve(signature.return_annotation, inner, what) if signature else None
+    return _resolve(signature.return_annotation, inner, what, of_rows) if signature else None
 
 
 class Signature:
     """The types of a function. A value without an annotation must be one of JSON."""
+
+    of_rows = False
 
     def __init__(self, name: str, function: Optional[Callable[..., Any]]) -> None:
         """The arguments of a function that only the workers have are not checked."""
@@ -179,10 +199,13 @@ class Signature:
         unknown = None if function else Type(Any)
         self._more: tuple[str, Optional[Type]] = "args", unknown
         self._more_keywords = unknown
-        self.result = function and find_result(function, f"the result of {name}")
+        self.result = function and find_result(function, f"the result of {name}", self.of_rows)
         signature = function and read_signature(function, follow_wrapped=True)
         for one in signature.parameters.values() if signature else ():
-            kind = _resolve(one.annotation, function, f"the parameter {one.name} of {name}")
+            if self.of_rows and self._places:  # the others keep their default values
+                break
+            kind = _resolve(one.annotation, function, f"the parameter {one.name} of {name}",
+                            self.of_rows)
             if one.kind in (one.POSITIONAL_ONLY, one.POSITIONAL_OR_KEYWORD):
                 self._places.append((one.name, kind))
             if one.kind in (one.POSITIONAL_OR_KEYWORD, one.KEYWORD_ONLY):
@@ -217,3 +240,22 @@ class Signature:
         except TypeError as error:
             raise TypeError(f"wrong argument for {self._name}: {error}") from None
         return values, named
+
+
+class RowSignature(Signature):
+    """The types of a task of a bulk function. Keywords, as from Spark, are its row."""
+
+    of_rows = True
+
+    def __init__(self, name: str, function: Callable[..., Any]) -> None:
+        super().__init__(name, function)
+        self._places = [("row", (*self._places, self._more)[0][1])]
+
+    def dump(self, arguments: Sequence[Any], keywords: Mapping[str, Any],
+             refer: Refer) -> tuple[list[Any], dict[str, Any]]:
+        rows, _ = super().dump(arguments or [keywords], {}, refer)
+        return (rows, {}) if arguments else ([], rows[0])
+
+    def load(self, arguments: Sequence[Any],
+             keywords: Mapping[str, Any]) -> tuple[list[Any], dict[str, Any]]:
+        return super().load(arguments or [keywords], {})

@@ -171,6 +171,20 @@ class Writes(cluster.Session):
         task, = self.client.ls("types")
         self.assertEqual((task["max_attempts"], task["time_limit"]), (3, 5000))
 
+    def test_a_bulk_function_gets_rows_and_each_has_its_result(self):
+        self.write(numbers(self.spark, 200).selectExpr("id", "id % 7 as rest"), "bulk/b",
+                   function="divide", attempts=1)
+        self.run_python("import stint\napp = stint.App('bulk')\n"
+                        "app.bulk(lambda rows: [[row['id'] // row['rest'], len(rows)]"
+                        " if row['rest'] else ValueError('zero') for row in rows],"
+                        " name='divide', wait='10s')\napp.serve()")
+        results = {int(row.key):
+                   row.error.splitlines()[0] if row.error else json.loads(row.result)
+                   for row in self.load("bulk/b").collect()}
+        self.assertEqual(results,
+                         {id: [id // (id % 7), 100] if id % 7 else "ValueError: zero"
+                          for id in range(200)})
+
     def test_a_full_group_fails_the_write_and_is_free_again(self):
         self.client.group.set("full", max_tasks=50)
         seconds = 2

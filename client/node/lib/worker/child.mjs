@@ -78,7 +78,7 @@ export class Child {
         const { attempt, isHeard, reject } = this.#request ?? {};
         attempt?.interrupt(error, "error");
         clearTimeout(this.#timer);
-        if (attempt && this.#hasHooks && !isHeard) this.lost = attempt;
+        if (attempt?.known.fence >= 0 && this.#hasHooks && !isHeard) this.lost = attempt;
         if (signal || attempt) await sweep(this.#mark, this.strays);
         this.#starting.reject(new Error(`${url}: ${error.message}`));
         reject?.(error);

@@ -12,6 +12,7 @@ import { packError, unpackError } from "../errors.mjs";
 import { hooks } from "../hooks.mjs";
 import { handle } from "../payload.mjs";
 import { Recorder } from "../recorder.mjs";
+import { findBulks, handleRows } from "./bulk.mjs";
 import { Stop } from "./ends.mjs";
 import { hasLife, setUp } from "./life.mjs";
 import { SERVING, loadApp, loadHandler } from "./load.mjs";
@@ -51,7 +52,7 @@ async function start() {
     if (hasHooks && !hooks.attempt.length)
         console.error(`stint: the hooks of the worker do not run for ${url}, which has a process ` +
             "of its own: add them in that module");
-    return { place, hasHooks: hooks.attempt.length > 0 };
+    return { place, bulks: findBulks(handler), hasHooks: hooks.attempt.length > 0 };
 }
 
 //  The worker's message is still unread if the handler has blocked the event loop. Two turns have a
@@ -72,7 +73,8 @@ async function run({ body, known, cause }) {
     const context = { recorder, stop: attempt.stop, progress, findCause: () => findCause(attempt) };
     const end = {};
     try {
-        const result = await handle(cause ? () => {} : handler, body, known, context);
+        const call = known.fence < 0 ? handleRows : handle;
+        const result = await call(cause ? () => {} : handler, body, known, context);
         end.result = toBytes(result ?? null, "the result");
     } catch (error) {
         end.error = pack(error);

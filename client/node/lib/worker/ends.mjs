@@ -23,7 +23,7 @@ export function judge(error) {
 }
 
 //  Returns the name of the function that a payload calls, or undefined.
-function findFunction(body) {
+export function findFunction(body) {
     try {
         const name = FUNCTION.exec(body.toString("latin1", 0, 100))?.[1] ??
             (body.length <= PARSED_MOST && JSON.parse(body).function);
@@ -34,7 +34,8 @@ function findFunction(body) {
 }
 
 //  Returns the beginning of a line in the log, as "stint: task 7 of shop (export)".
-export function introduce({ task, group, body }) {
+export function introduce({ task, fence, group, body }) {
+    if (fence < 0) return `stint: the bulk call that begins with task ${task} of ${group}`;
     const name = findFunction(body);
     return `stint: task ${task} of ${group}${name ? ` (${name})` : ""}`;
 }

@@ -5,6 +5,7 @@ import { toBytes } from "../bodies.mjs";
 import { handle } from "../payload.mjs";
 import { Recorder } from "../recorder.mjs";
 import { clearTimeout, setTimeout } from "../timers.mjs";
+import { findBulks, handleRows } from "./bulk.mjs";
 import { GRACE } from "./ends.mjs";
 import { Guard } from "./guard.mjs";
 import { setUp } from "./life.mjs";
@@ -35,6 +36,10 @@ export class Here {
         this.#recorder = new Recorder(endpoint, keyFile);
     }
 
+    get bulks() {
+        return findBulks(this.#handler);
+    }
+
     async start() {
         this.#guard = new Guard();
         const { mark, isActive } = this.#guard;
@@ -63,7 +68,8 @@ export class Here {
         attempt.begin();
         try {
             const context = { recorder: this.#recorder, stop, progress, findCause };
-            return toBytes(await handle(this.#handler, body, known, context) ?? null, "the result");
+            const run = known.fence < 0 ? handleRows : handle;
+            return toBytes(await run(this.#handler, body, known, context) ?? null, "the result");
         } finally {
             this.#release(attempt);
         }

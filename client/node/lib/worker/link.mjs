@@ -14,6 +14,7 @@ import { Peer } from "../peer.mjs";
 import { random } from "../producers.mjs";
 import * as stp from "../protocol.mjs";
 import { clearTimeout, setTimeout } from "../timers.mjs";
+import { Calls } from "./calls.mjs";
 import { describeLimit, introduce } from "./ends.mjs";
 import { guardStrays } from "./guard.mjs";
 import { STALL_MS } from "./rules.mjs";
@@ -38,6 +39,8 @@ class Link extends Peer {
     #revoked = new Map(); //  Tasks by fence, of attempts that were taken away and still run
     #ended = []; //  Results that are sent together
     #unsure = new Map(); //  Results that may not be durable yet, by the number of their request
+    #calls; //  If the app has bulk functions
+    #returned = []; //  Tasks that go back together
     #numbers = 1;
     #credit = 0; //  The last one that the broker was told
     #unable = ""; //  Why this worker can run no task
@@ -46,7 +49,7 @@ class Link extends Peer {
     #leaving = false;
     #ready = false; //  Whether the broker has accepted this worker once
 
-    constructor(port, { endpoint, keyFile, memory, isShared, guarded, ...settings }) {
+    constructor(port, { endpoint, keyFile, memory, isShared, guarded, bulks, ...settings }) {
         super(endpoint, keyFile, { warn: (warning) => port.postMessage({ warning }) });
         this.#port = port;
         this.#results = new Results(memory);
@@ -55,14 +58,39 @@ class Link extends Peer {
         if (guarded)
             this.#endGuard = guardStrays(guarded, () => this.#held.size + this.#revoked.size);
         Object.assign(this, settings); //  groups, slots, name, offers, idle
+        if (bulks?.size) this.#calls = new Calls(bulks, this.#describe(isShared));
+    }
+
+    //  Returns what calls.mjs needs. An attempt that was stopped occupies its process until it ends.
+    #describe(isShared) {
+        return {
+            slots: () => this.slots,
+            places: () => this.#places,
+            held: () => this.#held.size,
+            free: () => this.slots - this.#held.size - (isShared ? 0 : this.#revoked.size),
+            pass: (...tasks) => this.#pass(...tasks),
+            giveBack: (items) => items.forEach((item) => this.#returned.push(item.slice(0, 2))),
+            end: (results, isAlone) => {
+                this.#ended.push(...results);
+                if (isAlone) this.#flush(); //  See #transmit
+            },
+            log: (level, text) => this.#port.postMessage({ line: { level, text } }),
+            settle: () => this.#collect(),
+        };
     }
 
     holdsTasks() {
-        return this.#held.size + this.#ended.length + this.#unsure.size > 0;
+        return this.#held.size + this.#ended.length + this.#unsure.size > 0 ||
+            Boolean(this.#calls?.holdsTasks());
     }
 
     //  How many tasks the broker may give to this worker.
     get #room() {
+        return this.#calls?.credit(this.#places) ?? this.#places;
+    }
+
+    //  The same, if a call of a bulk function counts as one task.
+    get #places() {
         if (this.#leaving) return 0;
         if (this.#busy) return Math.min(this.#held.size, this.slots);
         return this.slots + this.#prefetch.count(this.slots);
@@ -78,7 +106,8 @@ class Link extends Peer {
         const results = [...this.#unsure.values()].flatMap(({ t }) => t);
         const held = [...this.#held].map(([fence, { task }]) => [task, fence]);
         for (const [fence, task] of this.#revoked) held.push([task, fence]);
-        const t = [...held, ...[...results, ...this.#ended].map((item) => item.slice(0, 2))];
+        const own = [...held.filter(([, fence]) => fence >= 0), ...this.#calls?.list() ?? []];
+        const t = [...own, ...[...results, ...this.#ended].map((item) => item.slice(0, 2))];
         this.#prefetch.trip = Infinity;
         this.#credit = this.#room;
         const { groups: h, name: n, slots: z, idle } = this;
@@ -99,11 +128,13 @@ class Link extends Peer {
     hear(command, fields, frames) {
         if (command === stp.TASK) this.#receive(fields, frames);
         if (command === stp.REVOKE || command === stp.STALE)
-            this.#stop(fields.t.map(([, fence]) => fence).filter((fence) => this.#revoke(fence)));
+            this.#stop(fields.t.flatMap(([, fence]) => this.#calls?.revoke(fence) ?? [fence])
+                .filter((fence) => this.#revoke(fence)));
         if (command === stp.DRAIN) this.#leave();
         if (command === stp.ACCEPTED) this.#accept(fields.r);
         if (command === stp.ERROR && !this.#unsure.delete(fields.r))
             this.#finish({ failed: packError(new Refused(fields.m, { code: fields.e })) });
+        if (this.#calls) this.#settle();
         this.#look();
     }
 
@@ -116,21 +147,26 @@ class Link extends Peer {
     }
 
     #receive({ g: group, q: { needs } = {}, t }, frames) {
+        for (const item of t) if (!Buffer.isBuffer(item[3])) item[3] = unpackBody(frames, item[3]);
+        if (this.#calls && this.#places) this.#calls.offer({ group, needs }, t);
+        else this.#pass({ group, needs }, t, false);
+    }
+
+    #pass({ group, needs }, t, isDue) {
         const [arrived, states, bodies] = [clock(), createStates(t.length), []];
-        const tasks = t.map(([task, fence, attempt, inline, limit, meta], at) => {
-            const body = Buffer.isBuffer(inline) ? inline : unpackBody(frames, inline);
+        const tasks = t.map(([task, fence, attempt, body, limit, meta], at) => {
             bodies.push(body);
             this.#prefetch.size = addToMean(this.#prefetch.size, body.length);
             this.#held.set(fence, { task, group, limit, ticket: new Ticket(states, at, arrived),
                 body: limit ? Buffer.from(body.subarray(0, KEPT)) : undefined, reported: 0 });
             return [task, fence, attempt, body.length, meta, limit];
         });
-        if (this.#leaving || this.slots === 0) {
+        if ((this.#leaving && !isDue) || this.slots === 0) {
             this.#giveBack();
             return;
         }
         const bytes = join(bodies);
-        this.#port.postMessage({ tasks, group, needs, bytes, states, arrived }, [bytes.buffer]);
+        this.#port.postMessage({ tasks, group, needs, bytes, states, arrived, isDue }, [bytes.buffer]);
         this.#timer.refresh();
     }
 
@@ -147,7 +183,9 @@ class Link extends Peer {
     //  Tells the broker that an attempt has ended, if the broker had taken it away.
     #confirm(fence) {
         const task = this.#revoked.get(fence);
-        if (this.#revoked.delete(fence)) this.send(stp.RETURN, { t: [[task, fence]] });
+        if (!this.#revoked.delete(fence)) return;
+        if (fence < 0) this.#calls.takeBack(fence);
+        else this.send(stp.RETURN, { t: [[task, fence]] });
     }
 
     //  Tells the main thread that the results of these attempts are not needed any more.
@@ -172,6 +210,7 @@ class Link extends Peer {
             this.#called = now;
             this.#port.postMessage({ call: true });
         }
+        if (this.#busy || this.#unable) this.#calls?.release();
         this.#collect();
         if (stalls) {
             this.#busy = this.#prefetch.stalled = true;
@@ -184,11 +223,18 @@ class Link extends Peer {
     //  Returns tasks that the main thread has not begun, so that other workers run them. The credit
     //  comes first, or the broker would send them again.
     #giveBack() {
-        const t = [];
-        for (const [fence, { task, ticket }] of this.#held)
-            if (ticket.claim(RETURNED)) t.push([task, fence]);
-        for (const [, fence] of t) this.#held.delete(fence);
+        for (const [fence, { task, ticket }] of this.#held) {
+            if (!ticket.claim(RETURNED)) continue;
+            this.#held.delete(fence);
+            if (fence < 0) this.#calls.takeBack(fence);
+            else this.#returned.push([task, fence]);
+        }
+        this.#sendReturned();
+    }
+
+    #sendReturned() {
         this.#allow();
+        const t = this.#returned;
         while (t.length) this.send(stp.RETURN, { t: t.splice(0, LIST_MOST) });
     }
 
@@ -198,11 +244,12 @@ class Link extends Peer {
         this.#held.delete(fence);
         this.#revoked.set(fence, attempt.task);
         this.#stop([fence]);
-        this.#ended.push([attempt.task, fence, FAILED, Buffer.from(describeLimit(attempt.limit))]);
+        if (fence < 0) this.#calls.expire(fence);
+        else this.#ended.push([attempt.task, fence, FAILED, Buffer.from(describeLimit(attempt.limit))]);
         this.#flush();
         if (this.#busy) //  The main thread cannot print it
-            writeSync(2, `${introduce(attempt)}: it blocks this worker although its time is over. ` +
-                "Run the handlers in processes, which can be ended.\n");
+            writeSync(2, `${introduce({ ...attempt, fence })}: it blocks this worker although its ` +
+                "time is over. Run the handlers in processes, which can be ended.\n");
     }
 
     #report(fence, attempt, now) {
@@ -234,6 +281,7 @@ class Link extends Peer {
         const task = this.#held.get(fence)?.task;
         this.#prefetch.stalled = false;
         if (!this.#held.delete(fence)) this.#confirm(fence);
+        else if (fence < 0) this.#calls.end(fence, verdict, Buffer.from(body));
         else if (delay) this.#ended.push([task, fence, verdict, body, delay]);
         else this.#ended.push([task, fence, verdict, body]);
     }
@@ -241,9 +289,14 @@ class Link extends Peer {
     //  Sends all results that the main thread has.
     #collect() {
         this.#results.read((fence, body) => this.#end(fence, body));
-        this.#allow();
-        this.#flush();
+        this.#settle();
         this.#look();
+    }
+
+    #settle() {
+        this.#calls?.advance();
+        this.#sendReturned();
+        this.#flush();
     }
 
     #flush() {
@@ -263,13 +316,16 @@ class Link extends Peer {
         const request = this.#unsure.get(r);
         const { t, frames } = request;
         request.sent = clock();
-        this.send(RESULT, { r, t, o: this.#revoked.has(t[0][1]) ? "running" : undefined }, frames);
+        const goesOn = this.#revoked.has(t[0][1]) || this.#calls?.has(t[0][1]);
+        this.send(RESULT, { r, t, o: goesOn ? "running" : undefined }, frames);
     }
 
     //  Takes no more tasks, and ends when those that have begun are done.
     #leave() {
+        if (this.#leaving) return;
         this.#leaving = true;
         this.#giveBack();
+        this.#calls?.drain();
     }
 
     #look() {

@@ -7,6 +7,7 @@ import { Refused } from "../errors.mjs";
 
 //  The handler of an app has a method with this key, which returns its group and its settings.
 export const SERVING = Symbol("serving");
+export const FUNCTIONS = Symbol("functions"); //  It has its functions by their names, too
 
 //  Returns the default export of a module, which must be a function.
 export async function loadHandler(url) {

@@ -33,6 +33,7 @@ class Slot {
 
 export class Processes {
     queue;
+    bulks; //  As the first ready process has named them
     #program;
     #url;
     #settings; //  Of each process
@@ -119,7 +120,8 @@ export class Processes {
         const variables = { ...this.#variables, ...describeUnits(slot.units) };
         const child = new Child(this.#program, [this.#url, settings], variables, this.#guard.mark);
         slot.child = child;
-        const { place } = await child.ready;
+        const { place, bulks } = await child.ready;
+        this.bulks ??= bulks;
         this.#starting?.resolve(place);
         this.#starting = undefined;
         if (slot.lost) await child.report(slot.lost);

@@ -6,6 +6,7 @@
 //    start (signal), close ()    Its life, before and after that of the queue
 //    count                       The number of slots that can run tasks
 //    isShared, guarded           For the link, if the handlers run in this process
+//    bulks                       For the link: the limits of the bulk functions
 //    find (attempt)              Returns a place for an attempt, or nothing if it has to wait
 //    run (attempt, place)        Returns the result as bytes, or throws
 //    queue                       Set by the queue, for calls of resize, report and leave
@@ -40,6 +41,7 @@ class Attempt extends Ticket {
         const [task, fence, attempt, , meta, timeLimit] = batch.tasks[batch.taken];
         this.known = { group: batch.group, task, fence, attempt, meta: meta ?? {}, timeLimit };
         this.needs = batch.needs;
+        this.isDue = batch.isDue;
         this.body = batch.bodies[batch.taken++];
         this.#log = log;
     }
@@ -52,7 +54,7 @@ class Attempt extends Ticket {
     interrupt(cause, level = "warn") {
         if (this.cause) return;
         this.cause = cause;
-        this.#log?.[level](`${this.title}: ${cause.message}`);
+        if (this.known.fence >= 0) this.#log?.[level](`${this.title}: ${cause.message}`);
         this.stop.abort(cause);
         this.onInterrupt?.();
     }
@@ -88,9 +90,9 @@ export class Queue {
 
     //  Connects, and returns when the worker has left.
     run() {
-        const { count: slots, isShared, guarded } = this.#runner;
+        const { count: slots, isShared, guarded, bulks } = this.#runner;
         const { memory } = this.#results;
-        const settings = { ...this.#settings, slots, isShared, guarded, memory };
+        const settings = { ...this.#settings, slots, isShared, guarded, bulks, memory };
         return new Promise((resolve, reject) => {
             this.#thread = startThread("connectWorker", settings);
             this.#runner.queue = this;
@@ -101,7 +103,7 @@ export class Queue {
             });
             this.#thread.on("error", reject);
         }).finally(() => {
-            this.#leaving = true;
+            [this.#leaving, this.#next, this.#batches] = [true, undefined, []];
             for (const attempt of this.#running.values())
                 if (!attempt.check()) attempt.interrupt(new Error("its worker has failed"));
         });
@@ -133,10 +135,11 @@ export class Queue {
     }
 
     #hear(message) {
-        const { call, tasks, stop, warning, ready } = message;
+        const { call, tasks, stop, warning, line, ready } = message;
         if (ready) this.#announce(ready);
         if (call) this.#post({});
         if (warning) this.#log?.warn(show(warning));
+        if (line) this.#log?.[line.level](show(line.text, "\n\t"));
         for (const fence of stop ?? []) this.#running.get(fence)?.check();
         if (tasks?.length) {
             this.#told = Math.max(this.#told, message.arrived);
@@ -181,7 +184,7 @@ export class Queue {
     #fill = () => {
         this.#planned = false;
         const [attempt, now] = [this.#peek(), clock()];
-        if (this.#leaving || !attempt || now > this.#turned + STEP) return;
+        if (!attempt || (this.#leaving && !attempt.isDue) || now > this.#turned + STEP) return;
         const place = this.#runner.find(attempt);
         if (!place) return;
         this.#next = undefined;
@@ -206,7 +209,7 @@ export class Queue {
             (result) => this.#end(attempt, began, DONE, result, 0),
             (error) => {
                 const [verdict, reason, delay] = judge(error);
-                if (verdict === FAILED && !attempt.check())
+                if (verdict === FAILED && !attempt.check() && attempt.known.fence >= 0)
                     this.#log?.error(`${attempt.title} failed, attempt ${attempt.known.attempt}:`,
                         showThrown(error));
                 this.#end(attempt, began, verdict, reason, delay);

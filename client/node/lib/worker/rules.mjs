@@ -13,6 +13,9 @@ export const PAUSE_FIRST_MS = 1000; //  First pause after a failed start; double
 export const PAUSE_LAST_MS = 60000; //  Longest pause after a failed start
 export const SHARED_WAITING = 256; //  Most waiting tasks if all slots share one process
 export const WAITING_BYTES = 16777216; //  Most bytes of the payloads of waiting tasks
+export const BULK_ROWS = 4096; //  Most rows in a call of a bulk function
+export const BULK_WAIT_MS = 10000; //  Longest wait of a row for the others of its call
+export const BULK_STOP_MS = 5000; //  A call that outlasts its time limit by this time hangs
 export const DEVICES = [ //  Variables that list GPUs
     "CUDA_VISIBLE_DEVICES", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
 export const THREADS = [ //  Variables that limit threads

@@ -7,6 +7,7 @@
 //    slots       here, or processes with child, child_main and devices
 //    set-up      load, life
 //    tasks       link, prefetch, shared, queue, progress
+//    in bulk     calls, bulk
 //    ends        ends; guard, sweep, orphans
 
 import { warn } from "../options.mjs";

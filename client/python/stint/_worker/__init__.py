@@ -5,6 +5,7 @@
     take tasks  worker gets them from the relay, and slots queues them
     run them    in_process in threads and coroutines, or processes in a child each; attempt calls
                 the handler
+    in bulk     bulk_relay joins the tasks of a bulk function into one, and bulk runs that
     end         signals drains the worker; guard and orphans clean up after its programs
 
 A second process, the relay, keeps the connection, so that no handler can delay a heartbeat:

@@ -47,6 +47,8 @@ def _reason(text: str) -> bytes:
 
 def about(payload: Payload) -> str:
     """Returns the name of a task for the log."""
+    if payload.fence < 0:
+        return f"the bulk call of {payload.meta['function']} that begins with task {payload.task}"
     function = name_function(payload)
     return f"task {payload.task} of {payload.group}" + f" ({function})" * bool(function)
 
@@ -56,7 +58,8 @@ def stop(payload: Payload, error: BaseException) -> None:
     if not payload._stop:
         payload._stop, payload.over = error, True
         level = logging.ERROR if isinstance(error, Timeout) else logging.INFO
-        log.log(level, "%s: attempt %d is over: %s", about(payload), payload.attempt, error)
+        if payload.fence >= 0:  # the relay logs the end of a bulk call
+            log.log(level, "%s: attempt %d is over: %s", about(payload), payload.attempt, error)
 
 
 def _check_limit(payload: Payload) -> None:

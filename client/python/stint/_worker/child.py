@@ -19,7 +19,7 @@ from .. import hooks
 from .._errors import Error, Over, Timeout, describe
 from .._log import log
 from .._values import Payload
-from . import forks, guard, start_method
+from . import bulk, forks, guard, start_method
 from .attempt import about, call
 from .life import Life, Loop, print_lines
 from .pipe import Codec
@@ -64,7 +64,8 @@ class _Child:
                 return
             if what == "run":
                 payload = self._make_payload(*message)
-                outcome = call(life.handler, payload, self._loop.run)
+                run = call if payload.fence >= 0 else bulk.call
+                outcome = run(life.handler, payload, self._loop.run)
                 self._send("end", *outcome, payload._exits)
             else:
                 _report(KINDS[message[0]](message[1]), self._make_payload(*message[2:]))

@@ -94,6 +94,7 @@ def _import(name: str) -> Any:
 
 def _load(module_name: str, name: str) -> Life:
     from .._app import App
+    from .bulk import find_bulks
     from .life import Life
     from .settings import loading
     with loading():
@@ -109,7 +110,7 @@ def _load(module_name: str, name: str) -> Life:
                     " with its functions")
     _start_logging()
     return Life(app.handler, app.handler.setups, app.handler.teardowns,
-                Source([app.group], app._endpoint, app._key_file))
+                Source([app.group], app._endpoint, app._key_file, find_bulks(app.handler)))
 
 
 def _split_target(text: str) -> tuple[str, str]:

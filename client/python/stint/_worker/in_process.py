@@ -18,7 +18,8 @@ from typing import Any, Callable, Optional
 from .._dispatch import Dispatcher
 from .._log import log
 from .._values import Payload
-from .._wire import FAILED
+from .._wire import DONE, FAILED
+from . import bulk
 from .attempt import Handler, Outcome, about, call, call_async
 from .settings import Renewal
 from .slots import Key, Said, Slots
@@ -31,7 +32,8 @@ LATE_SECONDS = 1.0  # after which a coroutine that could not start is reported
 def _choose(handler: Handler) -> Callable[[Payload], bool]:
     """Returns the function that tells whether a task runs as a coroutine."""
     if isinstance(handler, Dispatcher) and any(work.awaits for work in handler.works.values()):
-        return handler.awaits
+        return lambda payload: (handler.awaits(payload) if payload.fence >= 0
+                                else handler.works[payload.meta["function"]].awaits)
     awaits = any(map(inspect.iscoroutinefunction, (handler, getattr(handler, "__call__", None))))
     return lambda payload: awaits
 
@@ -82,7 +84,9 @@ class InProcess:
 
     def _end(self, payload: Payload, outcome: Outcome) -> Said:
         self._finished += 1
-        if self._renewal.size and self._renewal.is_too_large(os.getpid(), self._finished):
+        #  The halves of a failed bulk call run here, or no process might ever find its bad row
+        if (self._renewal.size and (payload.fence >= 0 or outcome.verdict == DONE)
+                and self._renewal.is_too_large(os.getpid(), self._finished)):
             self._slots.leave(is_spent=True)  # before the result, which would bring the next task
         return self._slots.end(payload, outcome)
 
@@ -100,7 +104,8 @@ class InProcess:
         said: Said = ()
         while payload is not None:
             if slots.begin(payload, said):
-                said = self._end(payload, call(self._handler, payload, self._await))
+                run = call if payload.fence >= 0 else bulk.call
+                said = self._end(payload, run(self._handler, payload, self._await))
             else:
                 said = ()
             payload = slots.next()
@@ -135,7 +140,8 @@ class InProcess:
         assert task
         self._coroutines[payload._key] = task
         try:
-            return await call_async(self._handler, payload)
+            run = call_async if payload.fence >= 0 else bulk.call_async
+            return await run(self._handler, payload)
         except asyncio.CancelledError:
             await asyncio.sleep(0)  # if the worker is cancelled too, it returns the task first
             return Outcome(FAILED, b"the attempt was stopped")

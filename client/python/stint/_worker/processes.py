@@ -169,7 +169,7 @@ class Processes:
 
     def _abort(self, slot: _Slot, payload: Payload, error: BaseException) -> None:
         assert slot.child
-        slot.killed = (payload, error) if slot.child.has_hooks else None
+        slot.killed = (payload, error) if slot.child.has_hooks and payload.fence >= 0 else None
         self._kill(slot)
         if slot.killed or self._launch.is_eager:
             self._replace(slot)
@@ -187,8 +187,9 @@ class Processes:
         if slot.is_running:
             assert slot.payload is not None
             text = child.describe_end()
-            log.error("%s: attempt %d has failed: %s", about(slot.payload), slot.payload.attempt,
-                      text)
+            if slot.payload.fence >= 0:  # the relay logs the end of a bulk call
+                log.error("%s: attempt %d has failed: %s", about(slot.payload),
+                          slot.payload.attempt, text)
             self._abort(slot, slot.payload, Error(text))
         elif slot in self._idle:
             text = child.describe_end()

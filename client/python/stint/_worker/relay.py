@@ -5,7 +5,7 @@ handler can therefore delay these, not even one that blocks its event loop or ho
 
     to the worker    tasks GROUP NEEDS UNTIL FIRST ITEMS FRAME..., stop KEYS LIMIT, leave,
                      ready TEXT, log LEVEL TEXT, end TEXT CODE
-    from the worker  connect OPTION..., begin TASK FENCE TIME, back TASK FENCE,
+    from the worker  bulks LIMITS, connect OPTION..., begin TASK FENCE TIME, back TASK FENCE,
                      end TASK FENCE VERDICT BODY DELAY SECONDS, progress TASK FENCE DONE NOTE,
                      slots COUNT, away COUNT WHY, leave, quit, exit
 
@@ -138,9 +138,16 @@ class Relay(Peer):
             self._allowed = allowed
             self.send(wire.CREDIT, **allowed)
 
+    def _list_held(self) -> list[Key]:
+        return [*self._waiting, *self._running, *self._stuck]
+
+    def _goes_on(self, key: Key) -> bool:
+        """Returns whether the handler of an attempt that is over still runs."""
+        return key in self._stuck
+
     def begin(self) -> None:
         unsure = [item[:2] for items in self._unsure.values() for item in items]
-        held = [*self._waiting, *self._running, *self._stuck, *unsure]
+        held = [*self._list_held(), *unsure]
         self._registering, self._allowed = next(self._numbers), {"c": self._credit(),
                                                                  "z": self._slots}
         self._prefetch.trip_ms, self._timed = 0, (0, 0.0)
@@ -182,7 +189,7 @@ class Relay(Peer):
 
     def _transmit(self, number: int, items: list[Result]) -> None:
         bodies, frames = wire.pack([item[3] for item in items])
-        stuck = {"o": "running"} if (items[0][0], items[0][1]) in self._stuck else {}
+        stuck = {"o": "running"} if self._goes_on((items[0][0], items[0][1])) else {}
         if frames:
             items = [[*item[:3], body, item[4]] for item, body in zip(items, bodies)]
         self.send(wire.RESULT, *frames, r=number, t=items, **stuck)
@@ -199,8 +206,11 @@ class Relay(Peer):
         self._flush()
         if not self._idling and self._allowed["c"] > self._count_usable():
             self._idling = self._loop.call_later(2 * HALF_STALL, self._check_idle)
-        if self._leaving and not (self._waiting or self._running or self._unsure):
+        if self._leaving and not self._has_work():
             self._quit()
+
+    def _has_work(self) -> bool:
+        return bool(self._waiting or self._running or self._unsure)
 
     def _quit(self) -> None:
         if not self._left.done():
@@ -235,11 +245,18 @@ class Relay(Peer):
 
     def _offer(self, fields: wire.Fields, frames: wire.Frames) -> None:
         """Passes tasks to the worker. Those that were sent before a lower credit go back."""
+        self._pass(fields, frames, self._count_room())
+
+    def _count_room(self) -> float:
+        """Returns how many tasks may be waiting after an offer."""
+        credit = Relay._credit(self)
+        if credit > self._count_usable():  # a change of the prefetch is no reason
+            return self._quota
+        return credit - len(self._running)
+
+    def _pass(self, fields: wire.Fields, frames: wire.Frames, room: float) -> None:
         waiting, running = self._waiting, self._running
         items: list[list[Any]] = []
-        room: float = self._credit() - len(running)
-        if room + len(running) > self._count_usable():  # a change of the prefetch is no reason
-            room = self._quota
         is_first = not waiting and not running
         self._offered_at = clock()
         until = self._offered_at + HALF_STALL + sum(map(len, frames)) / PIPE_RATE

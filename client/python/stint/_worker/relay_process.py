@@ -7,11 +7,12 @@ as if it had died, too. The broker then knows that one of the running tasks may 
 from __future__ import annotations
 
 import asyncio
+import functools
 import logging
 import os
 import signal
 import socket
-from typing import Any, Optional
+from typing import Any, Callable, Optional
 
 from .._log import log
 from . import guard
@@ -42,6 +43,7 @@ class _Process:
         self._loop = asyncio.get_running_loop()
         self._pipe: Pipe
         self._relay: Optional[Relay] = None  # from "connect" on
+        self._make_relay: Callable[..., Relay] = Relay
         self._serving: Optional[asyncio.Task[None]] = None
         self._is_orderly = False  # True after "exit"
         self._read_at = 0.0
@@ -89,9 +91,12 @@ class _Process:
 
     def _await_options(self, messages: list[list[Any]]) -> None:
         for at, (what, *options) in enumerate(messages):
-            if what == "connect":
+            if what == "bulks":
+                from .bulk_relay import BulkRelay
+                self._make_relay = functools.partial(BulkRelay, *options)
+            elif what == "connect":
                 try:
-                    self._relay = Relay(self._pipe.send, self._read, *options)
+                    self._relay = self._make_relay(self._pipe.send, self._read, *options)
                 except (OSError, ValueError) as error:  # the key file has changed meanwhile
                     self._pipe.send("end", str(error), "")
                     return

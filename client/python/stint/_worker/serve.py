@@ -34,6 +34,7 @@ def _make_life(settings: Settings, handler: Handler, setup: Optional[Function],
                teardown: Optional[Function], data: Optional[Data]) -> Life:
     """The given set-up comes before those of an app. A worker with data offers to read files."""
     from .._dispatch import Dispatcher
+    from .bulk import find_bulks
     from .life import Life
     app = handler if isinstance(handler, Dispatcher) else Dispatcher()
     if data is not None:
@@ -41,6 +42,7 @@ def _make_life(settings: Settings, handler: Handler, setup: Optional[Function],
         handler = Reader(handler, data)
         if NEED not in settings.offers.split():
             settings.offers = f"{settings.offers} {NEED}".strip()
+    settings.bulks = find_bulks(handler)
     return Life(handler, [*filter(None, [setup]), *app.setups],
                 [*filter(None, [teardown]), *app.teardowns])
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 import contextlib
 import os
 import sys
-from typing import Any, Callable, Iterable, Iterator, NamedTuple, Optional, Union
+from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, Optional, Sequence, Union
 
 from .._address import Address, own_name
 from .._choices import fails_unknown_functions, records_failures
 from .._terms import check_name, check_worker, milliseconds
 from .._units import parse_count, parse_duration, parse_size
 from .rules import INSTANT_WAITING, SHARED_WAITING
+
+Bulks = Mapping[str, Sequence[int]]  # the size and the wait of each bulk function, by its name
 
 SLOTS_MAX = 4096
 GROUPS_MAX = 16
@@ -86,6 +88,7 @@ class Source(NamedTuple):
     groups: Union[str, Iterable[str]]
     endpoint: Optional[str]
     key_file: Optional[str]
+    bulks: Bulks = {}
 
 
 class Settings:
@@ -103,6 +106,7 @@ class Settings:
         self.endpoint: Optional[str] = None  # replace those of the source
         self.key_file: Optional[str] = None
         self.home: tuple[str, Optional[str]]  # the endpoints and the key file in use
+        self.bulks: Bulks = {}
         self._groups: list[str]
 
     def adopt(self, source: Source) -> None:
@@ -113,6 +117,7 @@ class Settings:
         self._groups = [check_name(group) for group in names]
         address = Address(self.endpoint or source.endpoint, self.key_file or source.key_file)
         self.home = str(address), address.key_file
+        self.bulks = source.bulks
 
     def describe(self) -> list[Any]:
         """Returns the arguments of the relay."""

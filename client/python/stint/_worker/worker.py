@@ -108,6 +108,8 @@ class Worker:
             self._end(Error(str(error)))
         if not self._ended.done():
             self._is_connected = True
+            if self._settings.bulks:
+                self._channel.send(("bulks", self._settings.bulks))
             self._slots.connect(self._settings.describe())
 
     def _end(self, error: Optional[Exception]) -> None:

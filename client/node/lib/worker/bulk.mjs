@@ -1,0 +1,84 @@
+//  bulk: runs a call of a bulk function with several rows, which calls.mjs has made one task
+//  SPDX-License-Identifier: MPL-2.0
+//
+//  The hooks of the first row surround the call, and those of the others run after it, one row at
+//  a time. If they all surrounded it, a hook that lends a connection would exhaust its pool.
+
+import { toBytes } from "../bodies.mjs";
+import { BULK, readRow, toResult } from "../dispatch.mjs";
+import { Later, isError } from "../errors.mjs";
+import { hooks } from "../hooks.mjs";
+import { pack, unpack } from "../msgpack.mjs";
+import { Payload, handle } from "../payload.mjs";
+import { DONE } from "../protocol.mjs";
+import { Steps } from "../steps.mjs";
+import { Stop, judge } from "./ends.mjs";
+import { FUNCTIONS } from "./load.mjs";
+
+//  Returns the limits of the bulk functions by their names, if the handler is that of an app.
+export const findBulks = (handler) => new Map([...handler[FUNCTIONS] ?? []]
+    .filter(([, work]) => work[BULK]).map(([name, work]) => [name, work[BULK].limits]));
+
+//  Returns the result of a row, or why it has none.
+function makeEnd(name, value) {
+    try {
+        return isError(value) ? value : toResult(name, value);
+    } catch (error) {
+        return error;
+    }
+}
+
+//  Returns the end of each task. Throws if the call has failed as a whole.
+async function callAll(name, work, tasks, { recorder, stop }) {
+    const rows = [];
+    for (const { body, known } of tasks) {
+        const makePayload = () => new Payload(body, known, { steps: new Steps(recorder, known) });
+        rows.push(await readRow(name, work, body, makePayload).catch((error) => error));
+    }
+    const good = rows.filter((row) => !isError(row));
+    const values = (good.length ? await work[BULK].call(good, stop.signal) : []).values();
+    return rows.map((row) => (isError(row) ? row : makeEnd(name, values.next().value)));
+}
+
+function toOutcome(end) {
+    if (!isError(end)) return [DONE, end, 0];
+    const [verdict, reason, delay] = judge(end);
+    return [verdict, Buffer.from(reason), delay];
+}
+
+//  Runs the hooks of a row with its end in place of a handler, and returns its outcome.
+function report({ body, known }, end, recorder) {
+    const replay = () => (isError(end) ? Promise.reject(end) : end);
+    return handle(replay, body, known, { recorder, stop: new Stop() })
+        .then(toOutcome, (error) => toOutcome(isError(error) ? error : new Error(error)));
+}
+
+//  Does what handle of payload.mjs does for one task, and returns the outcomes of all rows.
+export async function handleRows(handler, body, { group, timeLimit, meta }, context) {
+    const tasks = unpack(body).map(([task, fence, attempt, own, ownMeta]) =>
+        ({ body: own, known: { group, task, fence, attempt, meta: ownMeta ?? {}, timeLimit } }));
+    const work = handler[FUNCTIONS].get(meta.function);
+    const { recorder, stop, findCause } = context;
+    let ends, failure;
+    const call = async () => {
+        try {
+            ends = await callAll(meta.function, work, tasks, context);
+            const cause = hooks.attempt.length && await findCause();
+            if (cause) throw cause;
+        } catch (error) { //  The hooks get Later, because it uses no attempt
+            failure = { error };
+            throw error instanceof Later ? error :
+                new Later("the bulk call has failed as a whole", { cause: error });
+        }
+    };
+    await handle(call, tasks[0].body, tasks[0].known, { recorder, stop }).catch((error) => {
+        if (!(failure?.error instanceof Later)) throw failure ? failure.error : error;
+        ends = tasks.map(() => failure.error);
+    });
+    const outcomes = [];
+    for (const [at, end] of ends.entries()) {
+        const isReported = !hooks.attempt.length || (at === 0 && (failure || !isError(end)));
+        outcomes.push(isReported ? toOutcome(end) : await report(tasks[at], end, recorder));
+    }
+    return toBytes(pack(outcomes), "the list of results");
+}
