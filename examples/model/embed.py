@@ -37,3 +37,9 @@ def embed(texts: list[str]) -> list[list[float]]:
                                   "token_type_ids": [text.type_ids for text in encoded]})
     sums = [text.attention_mask @ tokens for text, tokens in zip(encoded, states)]
     return [(vector / (vector @ vector) ** 0.5).tolist() for vector in sums]
+
+
+@app.bulk(size=32, wait="20ms", attempts=3, time_limit="1m")
+def embed_one(texts: list[str]) -> Any:
+    """The same for tasks that have one text each."""
+    return embed(texts)

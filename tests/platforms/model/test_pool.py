@@ -51,6 +51,17 @@ class Pool(scene.Scene):
         source = "import embed, sys; sys.exit('onnxruntime' in sys.modules)"
         subprocess.run([sys.executable, "-c", source], cwd=EXAMPLE.parent, check=True)
 
+    def test_texts_of_single_tasks_share_a_pass(self) -> None:
+        (self.home / "released").touch()
+        self.addCleanup(embed.app.close)
+        before, texts = len(self.observed("runs")), sum(CALLS, [])
+        handles = embed.embed_one.push_many([text] for text in texts)
+        self.start_pool()
+        vectors = [handle.wait(timeout=TIMEOUT) for handle in handles]
+        self.assertLess(len(self.observed("runs")) - before, len(texts))
+        embed.load()
+        numpy.testing.assert_allclose(vectors, embed.embed(texts), rtol=0, atol=1e-5)
+
     def test_a_pool_grows_survives_a_killed_process_and_shrinks(self) -> None:
         #  With this goal each task asks for a slot
         subprocess.run([*scene.STINT, "-q", "group", "set", "embed", "goal=1ms"], check=True)
