@@ -132,6 +132,8 @@ peers     nats-server      program  nats-server
 peers     rabbitmq-server  program  rabbitmq-server
 peers     beanstalkd       program  beanstalkd
 peers     python3-redis    python   redis
+bulk      postgresql       package  postgresql
+bulk      python3-venv     python   ensurepip
 functions redis-server     program  redis-server
 functions npm              program  npm
 functions python3-venv     python   ensurepip

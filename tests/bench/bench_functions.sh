@@ -17,7 +17,8 @@
 #  tasks of a killed worker, and the clients of Huey and taskiq poll for a result.
 #
 #  bench_functions.py describes a measurement, and tests/peers/functions has the programs. The
-#  peers are installed into .build/functions, and kept for the next run.
+#  peers are installed into .build/functions, and kept for the next run. Without ONLY,
+#  bench_bulk.sh follows.
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154
@@ -64,3 +65,4 @@ await 'Redis listens' test -S "$BENCH_REDIS"
     redis-server --version | sed 's/ server v=/ /; s/ sha.*//'
 } | sed 's/==/ /' | paste -sd , | sed 's/,/, /g'
 PATH=$tools/python/bin:$PATH "$python" tests/bench/bench_functions.py "$home" || fail 'a measurement'
+[ -n "${ONLY:-}" ] || tests/bench/bench_bulk.sh
