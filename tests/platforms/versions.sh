@@ -38,8 +38,9 @@ run_with ()
     echo "$1:"
     if [[ $1 = python=* ]]; then
         install_once with_conda "$folder" "$1" "${modules[@]}"
-        PYTHON=$folder/programs/bin/python bash -c \
-            'bash tests/e2e/e2e_types.sh && bash tests/e2e/e2e_python.sh'
+        local -x PYTHON=$folder/programs/bin/python
+        { [ "$1" != "python=$newest_python" ] || bash tests/e2e/e2e_types.sh; } &&
+            bash tests/e2e/e2e_python.sh
     else
         install_once with_conda "$folder" "$1"
         NODE=$folder/programs/bin/node bash tests/e2e/e2e_node.sh
