@@ -70,6 +70,7 @@ async def awaited(rows):
 
 work = awaited if os.environ["WAY"] == "coroutines" else plain
 app.bulk(name="four", size=4, wait="10s")(work)
+app.bulk(name="twin", size=4, wait="10s")(work)
 app.bulk(name="soon", size=4, wait="10ms")(work)
 app.function(name="one")(lambda row: plain([row])[0])
 """
@@ -106,6 +107,7 @@ async function work(rows, signal) {
 }
 
 app.bulk("four", work, { size: 4, wait: "10s" });
+app.bulk("twin", work, { size: 4, wait: "10s" });
 app.bulk("soon", work, { size: 4, wait: "10ms" });
 app.function("one", async (row) => (await work([row]))[0]);
 """.replace("PACKAGE", (PACKAGE / "stint.mjs").as_uri())
@@ -182,6 +184,13 @@ class Scenarios:
         self.check_done(self.push(*range(12)), range(12))
         self.assertEqual(self.calls(), [[0, 1, 2, 3], [4, 5, 6, 7], [8, 9, 10, 11]])
         self.assertEqual({row["slots"] for row in self.workers("bulk") if row["capacity"]}, {1})
+
+    def test_calls_are_full_although_the_rows_of_two_functions_alternate(self):
+        self.serve()
+        calls = [{"function": ("four", "twin")[at % 2], "args": [at]} for at in range(24)]
+        tasks = self.client.push_many("bulk", map(json.dumps, calls))
+        self.check_done(list(map(self.app.handle, tasks)), range(24))
+        self.assertEqual(list(map(len, self.calls())), [4] * 6)
 
     def test_a_call_begins_after_its_wait(self):
         self.check_done(self.push("a", function="soon"), "a")

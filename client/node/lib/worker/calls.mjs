@@ -65,7 +65,7 @@ export class Calls {
 
     //  The calls and the other tasks that have a slot, or wait for one.
     get #held() {
-        return this.#link.held() + this.#open.size + this.#due.length;
+        return this.#link.held() + this.#due.length + Math.ceil(this.#open.size / this.#bulks.size);
     }
 
     holdsTasks() {
@@ -113,7 +113,8 @@ export class Calls {
                 this.#window >>= 1;
             }
         }
-        if (others.length || this.#open.size > 1) this.#passOthers({ group, needs }, others, room);
+        if (others.length || this.#open.size > this.#bulks.size)
+            this.#passOthers({ group, needs }, others, room);
     }
 
     //  How many tasks the link may hold after an offer.

@@ -6,7 +6,8 @@ is a list of [TASK, FENCE, ATTEMPT, BODY, META], and its result one of [VERDICT,
 A call with one row is that row's own task. client/node/lib/worker/calls.mjs has the same rules:
 
 1. Rows share a call if they have the same function, needs and time limit.
-2. A call is open for rows until it is full, its wait is over, or other tasks need its slot.
+2. A call is open for rows until it is full, its wait is over, or other tasks need its slot. As
+   many open calls as there are bulk functions share a slot, because their rows may alternate.
 3. If a call fails as a whole, its halves stay here until a slot is free. The broker hears nothing.
 4. Credit cannot name a function, so any task may come in place of a row. The worker therefore asks
    for at most a window of further rows, which grows by one with each row, and halves with each
@@ -100,7 +101,8 @@ class BulkRelay(Relay):
 
     def _count_held(self) -> int:
         """Returns the calls and the other tasks that have a slot, or wait for one."""
-        return len(self._running) + len(self._waiting) + len(self._open) + len(self._due)
+        return (len(self._running) + len(self._waiting) + len(self._due)
+                + math.ceil(len(self._open) / len(self._bulks)))
 
     def _credit(self) -> int:
         places, slots = max(super()._credit(), 0), self._count_usable()
@@ -140,7 +142,7 @@ class BulkRelay(Relay):
                     self._pass_others(fields, frames, others, room)
                     others = []
                 self._add(kind, [task, fence, number, body, limit, meta or None])
-        if others or len(self._open) > 1:
+        if others or len(self._open) > len(self._bulks):
             self._pass_others(fields, frames, others, room)
 
     def _holds(self, key: Key) -> bool:
