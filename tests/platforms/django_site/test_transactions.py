@@ -85,12 +85,18 @@ class OnCommit(shop_scene.Scene):
     def test_a_broker_that_is_down_at_the_commit_is_logged_and_stops_no_callback(self):
         later, nowhere = mock.Mock(), {"BROKER": f"ipc://{self.home}/none", "TIMEOUT": "1ms"}
         with mock.patch.dict(task_backends["deferring"].options, nowhere):
-            with self.assertLogs("django", "ERROR") as logs, transaction.atomic():
+            with self.assertLogs("stint", "ERROR") as logs, transaction.atomic():
                 result = self.task.enqueue("lost")
                 transaction.on_commit(later)
         self.assertIn(f"shop.tasks.echo ({result.id}) may be lost", logs.output[0])
         later.assert_called_once()
         self.assertRaises(TaskResultDoesNotExist, result.refresh)
+
+    def test_a_wrong_option_is_raised_before_the_commit_or_logged_after_it(self):
+        with self.assertLogs("stint", "ERROR") as logs, transaction.atomic():
+            self.assertRaisesRegex(ValueError, "batch", self.task.using(batch="a b").enqueue, 1)
+            result = self.task.using(order="x" * 65).enqueue(1)
+        self.assertIn(f"shop.tasks.echo ({result.id}) is refused, and lost", logs.output[0])
 
     def test_a_transaction_without_atomic_is_refused(self):
         transaction.set_autocommit(False)

@@ -39,6 +39,7 @@ from .. import Client, Refused, outbox
 from .._app import places
 from .._calls import Item
 from .._keys import Task as Name
+from .._terms import check_name
 from .._trace import traced
 from .._values import to_bytes
 from ..hooks import pushing
@@ -129,6 +130,8 @@ class Backend(BaseTaskBackend):  # type: ignore[misc]
                 "run_after": task.run_after and task.run_after.isoformat(),
                 "enqueued_at": timezone.now().isoformat()}
         item = Item(to_bytes(json.dumps(call)), traced(options))  # raises before the commit
+        if item.terms.get("batch"):
+            check_name(item.terms["batch"], "batch")
         result = make_result(self.alias, queue, call, Status.READY, task=task)
         push = functools.partial(self._push, result, item.body, key)
         if (database := self.database) is not None and _commit.is_in_transaction(database):

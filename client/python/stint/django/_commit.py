@@ -8,7 +8,8 @@ from typing import Any, Callable, Optional
 from django.db import connections  # type: ignore[import]
 from django.db.transaction import TransactionManagementError  # type: ignore[import]
 
-from .. import Error
+from .. import Error, Timeout
+from .._log import log
 
 
 class _Deferred:
@@ -24,9 +25,12 @@ class _Deferred:
             return
         try:
             self._push()
-        except Error as error:
-            raise Error(f"the transaction has committed, but its task {self.call['task']}"
-                        f" ({self._id}) may be lost, which an OUTBOX prevents: {error}") from error
+        except (Error, ValueError) as error:  # without DEBUG, Django's own log shows nothing
+            fate = ("may be lost, which an OUTBOX prevents" if isinstance(error, Timeout)
+                    else "is refused, and lost")
+            log.error("the transaction has committed, but its task %s (%s) %s: %s",
+                      self.call["task"], self._id, fate, error)
+            raise
         finally:
             _deferred.pop(self._id, None)
 
