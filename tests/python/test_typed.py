@@ -39,6 +39,11 @@ class Address(pydantic.BaseModel):
     since: Optional[datetime.date] = None
 
 
+class Renamed(pydantic.BaseModel):
+    user_id: int = pydantic.Field(0, alias="userId")
+    ratio: Optional[float] = None
+
+
 class Login(pydantic.BaseModel):
     password: pydantic.SecretStr
 
@@ -210,15 +215,16 @@ class Pushes(unittest.TestCase):
 
         for call, text in [
                 (order(id=7), "show: order.id: expected uuid, got int$"),
-                (order(lines=[Line(Size.SMALL, "x")]), r"order.lines\[0\].price: invalid decimal"),
+                (order(lines=[Line(Size.SMALL, "1")]), r"order.lines\[0\].price: expected decimal"),
                 (order(to={"zip": "secret"}), "order.to.zip: (?!.*secret).*valid integer"),
-                (order(to=Login(password="x")), "order: pydantic would replace a secret of the"),
+                (order(to=Login(password="x")), "order: .* Login.password would change"),
                 (order(lines=[self]), "order: a Pushes cannot be converted to JSON"),
                 (lambda: show.prepare({"id": ID}), "order: .*missing required field lines"),
-                (lambda: show.prepare(ORDER, DAY, "soon"), r"days\[1\]: invalid RFC3339"),
+                (lambda: show.prepare(ORDER, DAY, "soon"), r"days\[1\]: expected date, got str"),
                 (lambda: show.prepare(ORDER, log=7), "log: expected a path, got int"),
                 (lambda: reverse.prepare("abcd"), "data: expected bytes, got str"),
                 (lambda: reverse.prepare(b"", b"abc"), "name: expected str, got bytes"),
+                (lambda: reverse.prepare(b"", ID), "name: expected str, got uuid"),
                 (lambda: wrong.prepare(ID), r"convert the UUID .* annotate it .*typed=True")]:
             with self.subTest(text), self.assertRaisesRegex(TypeError, text):
                 call()
@@ -229,6 +235,26 @@ class Pushes(unittest.TestCase):
 
         with self.assertRaisesRegex(TypeError, "parameter value of either is not supported"):
             stint.App("other", typed=True).function(either).prepare("x")
+
+    def test_a_model_arrives_equal_or_is_refused(self):
+        def same(model: Renamed) -> Renamed:
+            return model
+
+        function = stint.App("other", typed=True).function(same)
+        with stint.in_place():
+            self.assertEqual(function.push(Renamed(userId=3)).wait().user_id, 3)
+        self.assertIn(b'"userId":3', function.prepare(Renamed(userId=3)).payload)
+        self.assertRaises(TypeError, function.prepare, Renamed(ratio=float("inf")))
+
+    def test_a_decorator_that_supplies_an_argument_needs_keywords(self):
+        def double(db: str, amount: Decimal) -> Decimal:
+            return 2 * amount
+
+        function = stint.App("other", typed=True).function(functools.wraps(double)(
+            lambda *arguments, **keywords: double("db", *arguments, **keywords)))
+        self.assertRaisesRegex(TypeError, "lacks the argument amount", function.prepare, "2")
+        with stint.in_place():
+            self.assertEqual(function.push(amount=Decimal(2)).wait(), 4)
 
     def test_other_apps_need_no_further_package(self):
         said = subprocess.run([sys.executable, "-c", """if True:

@@ -6,6 +6,8 @@ msgspec turns values into those of JSON and back. Paths and the models of pydant
 from __future__ import annotations
 
 import collections.abc
+import datetime
+import decimal
 import functools
 import inspect
 import json
@@ -14,6 +16,7 @@ import re
 import sys
 import types
 import typing
+import uuid
 from typing import Any, Callable, Mapping, Optional, Sequence, Union
 
 from ._calls import Call, Known, read_signature
@@ -26,11 +29,13 @@ except ImportError as error:
 Refer = Callable[[Any], Any]  # returns what stands for a call or a handle
 
 BYTES = bytes, bytearray, memoryview
+#  Types that are strings in JSON, where each would pass for a str, and a str for it
+TEXTUAL = (*BYTES, datetime.datetime, datetime.date, datetime.time, datetime.timedelta,
+           decimal.Decimal, uuid.UUID)
 AWAITABLES = collections.abc.Awaitable, collections.abc.Coroutine
 NONE = type(None)
 UNIONS = Union, getattr(types, "UnionType", Union)
 PLACE = re.compile(r"(.*?)(?: - at `(key` in `)?\$([^`]*)`)?", re.S)  # in an error of msgspec
-MASKED = re.compile(r"Secret\w*\(b?'\*{10}'\)")  # in the repr() of a model
 
 
 def _is_model(kind: Any) -> bool:
@@ -38,19 +43,37 @@ def _is_model(kind: Any) -> bool:
     return bool(pydantic and isinstance(kind, type) and issubclass(kind, pydantic.BaseModel))
 
 
+def _list_fields(model: Any) -> dict[str, Any]:
+    fields: dict[str, Any] = (model.model_dump(round_trip=True, warnings=False)
+                              if hasattr(model, "model_dump") else model.dict())
+    return fields
+
+
 def _dump_model(model: Any) -> Any:
-    text = (model.model_dump_json(by_alias=True, round_trip=True)
-            if hasattr(model, "model_dump_json") else model.json(by_alias=True))
-    if "*" * 10 in text and MASKED.search(repr(model)):
-        raise TypeError(f"pydantic would replace a secret of the {type(model).__name__} by"
-                        " asterisks: let the worker look it up")
-    return json.loads(text)
+    """Reads the JSON back, because pydantic masks secrets, and has aliases for one direction."""
+    write = (functools.partial(model.model_dump_json, round_trip=True)
+             if hasattr(model, "model_dump_json") else model.json)
+    fields, fault = _list_fields(model), ""
+    for by_alias in True, False:
+        value = json.loads(write(by_alias=by_alias))
+        try:
+            again = _list_fields(_load_model(type(model), value))
+        except ValueError as error:
+            fault = fault or str(_misfit(type(model).__name__, error))
+            continue
+        if again == fields:
+            return value
+        changed = [key for key in fields if again.get(key) != fields[key]] if (
+            isinstance(fields, dict)) else []
+        fault = fault or ".".join(map(str, [type(model).__name__, *changed[:1]])) + " would change"
+    raise TypeError(f"pydantic cannot read this model back from its JSON: {fault}; look for a"
+                    " secret, an alias for one direction, or a value that JSON lacks")
 
 
 def _load_model(kind: Any, value: Any) -> Any:
     read = kind.model_validate_json if hasattr(kind, "model_validate_json") else kind.parse_raw
     try:
-        return read(json.dumps(value))
+        return read(msgspec.json.encode(value))
     except sys.modules["pydantic"].ValidationError as error:  # whose text would quote the value
         first = error.errors()[0]
         path = "".join(f"[{key}]" if isinstance(key, int) else f".{key}" for key in first["loc"])
@@ -64,8 +87,8 @@ def _dump_other(refer: Refer, value: Any) -> Any:
         return str(value)
     if _is_model(type(value)):
         return _dump_model(value)
-    raise TypeError(f"a {type(value).__name__} cannot be converted to JSON: pass its id, or a"
-                    " dataclass")
+    raise TypeError(f"a {type(value).__name__} cannot be converted to JSON: pass its id, or"
+                    " put it into a pydantic model")
 
 
 def _load_other(kind: Any, value: Any) -> Any:
@@ -74,7 +97,8 @@ def _load_other(kind: Any, value: Any) -> Any:
     if _is_model(kind):
         return _load_model(kind, value)
     if not isinstance(kind, type) or not issubclass(kind, pathlib.PurePath):
-        raise TypeError(f"the type {inspect.formatannotation(kind)} cannot be read from JSON")
+        raise TypeError(f"the type {inspect.formatannotation(kind)} cannot be read from JSON:"
+                        " choose another, or put it into a pydantic model")
     if not isinstance(value, str):
         raise TypeError(f"Expected a path, got `{type(value).__name__}`")
     return kind(value)
@@ -102,10 +126,10 @@ class Type:
 
         other = functools.partial(_dump_other, note)
         try:
-            #  At first bytes stay bytes: in base64 they would pass for text, and text for them
-            plain = msgspec.to_builtins(value, builtin_types=BYTES, enc_hook=other)
+            plain = msgspec.to_builtins(value, builtin_types=TEXTUAL, enc_hook=other)
             if not sources:
-                msgspec.convert(plain, self.annotation, builtin_types=BYTES, dec_hook=_load_other)
+                msgspec.convert(plain, self.annotation, builtin_types=TEXTUAL,
+                                dec_hook=_load_other)
             return msgspec.to_builtins(plain, str_keys=True)
         except (TypeError, ValueError, msgspec.MsgspecError) as error:
             raise _misfit(name, error) from None
@@ -138,7 +162,9 @@ def _find_globals(function: Any) -> dict[str, Any]:
     if isinstance(function, functools.partial):
         return _find_globals(function.func)
     module = sys.modules.get(getattr(function, "__module__", ""))
-    return getattr(function, "__globals__", None) or getattr(module, "__dict__", {})
+    names = getattr(function, "__globals__", None) or getattr(module, "__dict__", {})
+    variables = {one.__name__: one for one in getattr(function, "__type_params__", ())}
+    return {**names, **variables} if variables else names
 
 
 def _list_members(kind: Any) -> tuple[Any, ...]:
@@ -172,8 +198,9 @@ def _resolve(annotation: Any, function: Any, what: str, of_rows: bool = False) -
     except NameError as error:
         raise TypeError(f"the annotation of {what} cannot be resolved: {error}; define or import it"
                         " at the top level of its module, outside of TYPE_CHECKING") from None
-    except TypeError as error:
-        raise TypeError(f"the annotation of {what} is not supported: {error}") from None
+    except (TypeError, RecursionError) as error:
+        raise TypeError(f"the annotation of {what} is not supported; as the field of a pydantic"
+                        f" model it may be: {error}") from None
     return Type(kind)
 
 
@@ -196,6 +223,7 @@ class Signature:
         self._name = name
         self._places: list[tuple[str, Optional[Type]]] = []
         self._keywords: dict[str, Optional[Type]] = {}
+        self._required: list[str] = []  # the first parameters, which have no default
         unknown = None if function else Type(Any)
         self._more: tuple[str, Optional[Type]] = "args", unknown
         self._more_keywords = unknown
@@ -207,6 +235,7 @@ class Signature:
             kind = _resolve(one.annotation, function, f"the parameter {one.name} of {name}",
                             self.of_rows)
             if one.kind in (one.POSITIONAL_ONLY, one.POSITIONAL_OR_KEYWORD):
+                self._required += [one.name] * (one.default is one.empty)
                 self._places.append((one.name, kind))
             if one.kind in (one.POSITIONAL_OR_KEYWORD, one.KEYWORD_ONLY):
                 self._keywords[one.name] = kind
@@ -228,6 +257,10 @@ class Signature:
     def _convert(self, convert: Callable[[Type, Any, str], Any], arguments: Sequence[Any],
                  keywords: Mapping[str, Any]) -> tuple[list[Any], dict[str, Any]]:
         values, named = list(arguments), dict(keywords)
+        for name in self._required[len(arguments):] if arguments else ():
+            if name not in keywords:
+                raise TypeError(f"{self._name} lacks the argument {name}; if a decorator supplies"
+                                " one, the places of the others are unknown: pass them as keywords")
         try:
             for at, value in enumerate(arguments):
                 more = at - len(self._places)
