@@ -52,6 +52,7 @@ class Column(NamedTuple):
 
 OURS = [
     System("stint-python", "python", "stint", 20000, "python with_stint.py"),
+    System("stint-typed", "python", "stint", 20000, "python with_stint.py"),
     System("stint-node", "node", "stint", 20000, "node with_stint.mjs serve"),
 ]
 PEERS = [
@@ -63,7 +64,8 @@ PEERS = [
            "taskiq worker with_taskiq:broker --workers 1 --max-async-tasks 4 --log-level WARNING"),
     System("bullmq", "node", "bullmq", 4000, "node with_bullmq.mjs serve"),
 ]
-OTHERS = [system._replace(name=f"other-{system.language}", project="other") for system in OURS]
+OTHERS = [system._replace(name=f"other-{system.language}", project="other")
+          for system in OURS if "typed" not in system.name]
 COLUMNS = {
     "push": Column("one push, us", 1e6, 0),
     "rate": Column("tasks/s", 1, 0, more_is_better=True),

@@ -44,8 +44,8 @@ make_project ()
     ln -s "$tools/node/node_modules/bullmq" "$project/node_modules"
 }
 
-install_once with_pip "$tools/python" pyzmq msgpack 'celery[redis]==5.*' 'dramatiq[redis]==2.*' \
-    'huey==3.*' 'taskiq==0.13.*' taskiq-redis hiredis uvloop
+install_once with_pip "$tools/python" pyzmq msgpack msgspec 'celery[redis]==5.*' \
+    'dramatiq[redis]==2.*' 'huey==3.*' 'taskiq==0.13.*' taskiq-redis hiredis uvloop
 install_once with_npm "$tools/node" bullmq@6 ioredis
 make_project this "$PWD"
 [ -z "$other" ] || make_project other "$other"

@@ -14,7 +14,7 @@ from ._errors import Error, Failed, Refused
 from ._options import Options
 from ._terms import OTHER_NAMES, Limit, Span, check_name, check_task, seconds, terms
 from ._values import Result
-from .hooks import pushing
+from .hooks import _pushes, pushing
 
 if TYPE_CHECKING:
     from typing_extensions import ParamSpec, Unpack
@@ -218,6 +218,9 @@ class Function(Generic[P, R]):
         >>> add.push(add.prepare(1, 2), add.prepare(3, 4)).state()
         'blocked'
         """
+        return self._prepare(arguments, keywords)
+
+    def _prepare(self, arguments: Sequence[Any], keywords: dict[str, Any]) -> Call[Any]:
         if self._work:
             self._work.check(arguments, keywords)
         return Call(self._app.group, self.name, arguments, keywords, self._terms, self._types())
@@ -238,7 +241,7 @@ class Function(Generic[P, R]):
         >>> stint.App("nobody").named("add").push(1, b=2).task > 0
         True
         """
-        return _finish(self._app._push(True, self.prepare(*arguments, **keywords)))
+        return _finish(self._app._push(True, self._prepare(arguments, keywords)))
 
     @overload
     def push_many(self: Async[P, T], calls: Iterable[Sequence[Any]]) -> list[Handle[T]]: ...
@@ -278,7 +281,7 @@ class Function(Generic[P, R]):
 
     async def push_async(self, /, *arguments: P.args, **keywords: P.kwargs) -> Handle[Any]:
         """Does what push() does, for asyncio."""
-        return await self._app._push(False, self.prepare(*arguments, **keywords))
+        return await self._app._push(False, self._prepare(arguments, keywords))
 
     @overload
     async def push_many_async(self: Async[P, T],
@@ -293,12 +296,11 @@ class Function(Generic[P, R]):
 
     async def _push_many(self, blocks: bool, each: Iterable[Sequence[Any]]) -> list[Handle[Any]]:
         calls, app = [], self._app
-        prepare: Callable[..., Call[Any]] = self.prepare
         for arguments in each:
             if not isinstance(arguments, (tuple, list)):
                 raise TypeError("push_many() takes a tuple of arguments for each call, as"
                                 f" [(1,), (2,)], not {type(arguments).__name__}")
-            calls.append(prepare(*arguments))
+            calls.append(self._prepare(arguments, {}))
         if any(call._sources for call in calls):
             return [await app._push(blocks, call) for call in calls]
         bodies = [call._body() for call in calls]
@@ -574,6 +576,8 @@ class App:
 
     async def _push(self, blocks: bool, call: Call[T]) -> Handle[T]:
         items = plan(call)
+        if len(items) == 1 and not (_pushes or self._listeners):  # the usual case, in short
+            return Handle(self, await self._way(blocks).push(self.group, items), call._result)
         with pushing(self.group, len(items)) as push:
             items = [Item(body, push.extend(terms)) for body, terms in items]
             first = await self._way(blocks).push(self.group, items)

@@ -21,7 +21,7 @@ import threading
 import time
 import types
 import weakref
-from typing import Any, Callable, Generator, Iterable, Optional, TypeVar, Union
+from typing import Any, Callable, Generator, Iterable, Optional, TypeVar
 
 from ._address import Address
 from ._errors import Error, Timeout
@@ -109,20 +109,23 @@ class BlockingSession(Session):
             with contextlib.closing(BlockingSession(self.address)) as other:
                 other._has_warned = True
                 return other.run(function, arguments, seconds)
-        work = self.within(seconds, function, self, *arguments)
+        end = math.inf if seconds is None else time.monotonic() + seconds
+        work = function(self, *arguments)
         try:
             self._calls[thread] = call
             files: list[int] = []
             while True:
                 with self._guard:
                     until, sleep = self._step(call, work, files)
-                seconds = min(max(until - time.monotonic(), 0), self.patience)
+                    if (now := time.monotonic()) >= end:
+                        raise Timeout(self._why_late(call, seconds or 0))
+                pause = max(min(until, end, now + self.patience) - now, 0)
                 if sleep:
-                    sleep.acquire(timeout=seconds)
+                    sleep.acquire(timeout=pause)
                 else:
-                    files = self._poller.wait(seconds)
-        except StopIteration as end:
-            result: T = end.value
+                    files = self._poller.wait(pause)
+        except StopIteration as stop:
+            result: T = stop.value
             return result
         finally:
             with self._guard:
@@ -130,7 +133,7 @@ class BlockingSession(Session):
                 work.close()
                 self._hand_over(call)
 
-    def _step(self, call: _Call, work: Steps[Any],
+    def _step(self, call: _Call, work: Work[Any],
               files: list[int]) -> tuple[float, Optional[threading.Lock]]:
         """Runs a call until it must wait. Returns until when, and the lock if it is a follower."""
         if self._is_closed:
@@ -152,7 +155,7 @@ class BlockingSession(Session):
         """Returns whether a call has left work for the leader."""
         return bool(self._poller.soon or self._is_over)
 
-    def _run(self, call: _Call, work: Union[Steps[Any], Work[Any]]) -> float:
+    def _run(self, call: _Call, work: Work[Any]) -> float:
         self._running, call.is_woken = call, False
         until: float = work.send(None)
         return until
@@ -163,8 +166,9 @@ class BlockingSession(Session):
             if self._left_at:
                 away, self._left_at = time.monotonic() - self._left_at, 0
                 self.resume(away)
-            self._poller.serve(files)
-            due = min(self._run_background(), self.advance())
+            if files or self._poller.soon:
+                self._poller.serve(files)
+            due = min(self._run_background() if self._background else math.inf, self.advance())
             return 0 if self._poller.soon else due
         except BaseException:  # from a signal handler, perhaps in the middle of a message
             self._end()

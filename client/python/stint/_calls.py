@@ -77,6 +77,7 @@ def _no_json(value: Any) -> TypeError:
 
 
 to_json = _encoder(_number).encode  # a handle becomes its number
+_to_plain_json = _encoder(None).encode
 
 
 def _unmark(value: Any, path: Path) -> Iterator[tuple[int, Path]]:
@@ -125,7 +126,10 @@ class Call(Generic[R]):
         return f"{_MARK}{len(self._found) - 1}"
 
     def _encode(self, call: dict[str, Any]) -> str:
-        text = _encoder(self._mark).encode(call)
+        try:  # most calls have no others among their arguments, and share an encoder
+            text = _to_plain_json(call)
+        except TypeError:
+            text = _encoder(self._mark).encode(call)
         if not self._found:
             return text
         call = json.loads(text)
@@ -162,8 +166,6 @@ class Call(Generic[R]):
 
     def _item(self, places: Mapping[Call[Any], int], batch: Any) -> Item:
         """Returns its task in a push in which the calls have these places."""
-        if not self._sources and len(places) == 1:
-            return Item(self._body(), self._terms)
         inputs = [(places[source] - places[self] if isinstance(source, Call) else source.task,
                    *path) for source, path in self._sources]
         terms = dict(self._terms)
@@ -199,6 +201,8 @@ def make_item(task: Content, group: str, terms: dict[str, Any]) -> Item:
 
 def plan(last: Call[Any]) -> list[Item]:
     """Returns the tasks of a call and of all calls in its arguments, which fit into one message."""
+    if not last._sources:
+        return [Item(last._body(), last._terms)]
     calls, todo = {last}, [last]
     while todo and len(calls) <= wire.LIST_MAX:
         for source, _ in todo.pop()._sources:

@@ -11,7 +11,7 @@ from . import _wire as wire
 from ._address import Address
 from ._blocking import BlockingSession, Connection
 from ._errors import Error
-from ._session import ALONE, Session, Work
+from ._session import ALONE, Session, Work, make_push
 from ._tasks import Kept, push, wait
 from ._terms import OWN, Limit, seconds
 from ._values import Result
@@ -72,9 +72,9 @@ class _Block(_Run):
     def push(self, kept: Kept, group: str, body: bytes, options: dict[str, Any],
              timeout: Optional[Limit]) -> int:
         """Pushes one task."""
-        if options.keys() & ALONE:
+        if "trace" in options or not ALONE.isdisjoint(options):
             return self(push, kept, group, [body], options, timeout=timeout)[0]
-        return int(self(Session.push, group, [body], options, timeout=timeout)["i"])
+        return int(self(Session._produce, make_push(group, [body], options), timeout=timeout)["i"])
 
     def wait(self, task: int, timeout: Optional[Limit]) -> Result:
         """Returns the result of a task."""

@@ -31,6 +31,7 @@ CONNECT_MAX_MS = 10_000  # the address of a replaced pod may never answer
 RETRY_MS = 100  # first wait of libzmq between its own attempts to connect a socket
 RETRY_MAX_MS = 1000
 NEVER_MS = 1 << 29
+AWAY_SECONDS = 0.1  # between two calls, after which the second one checks the connection
 FAILURES = zmq.EVENT_CONNECT_RETRIED | zmq.EVENT_CLOSED | zmq.EVENT_DISCONNECTED
 #  Keeps an idle connection known to a firewall, and notices when it is cut
 KEEPALIVE = ((zmq.TCP_KEEPALIVE, 1), (zmq.TCP_KEEPALIVE_IDLE, 10), (zmq.TCP_KEEPALIVE_INTVL, 5),
@@ -124,11 +125,15 @@ class Peer:
         """Returns False without a connection; the next begin() has to repeat the message."""
         if not self.ready or not self._socket:
             return False
-        message = self._share.fold(wire.encode(command, fields), frames)
+        header = wire.encode(command, fields)
+        message = self._share.fold(header, frames) if frames else [header]
         try:
             self._route.send(message)
         except zmq.Again:
             self.ready = False
+            return False
+        except ConnectionError:
+            self._end()
             return False
         except BaseException:  # from a signal handler, perhaps in the middle of the message
             self._end()
@@ -180,8 +185,9 @@ class Peer:
         now = time.monotonic()
         self._began, self._heard = self._began + away, self._heard + away
         self._since = max(self._since, self.known) + away
-        if not self.is_direct():
-            self._read_events()
+        if self.ready and away < AWAY_SECONDS and now < self._sent + self.beat:
+            return
+        self._read_events()
         self._read()
         if self.ready and now >= self._sent + max(self.patience - self.beat, self.beat):
             self._began = self._heard = now
@@ -391,20 +397,11 @@ class Peer:
                     #  The broker greets before it reads a large message.
                     self.send(wire.QUERY, r=0, o="ping")
                     self.begin()
-                header, *frames = self._route.receive()
-                self._heard = time.monotonic()
-                command, fields = wire.decode(header)
-                if command == wire.MEMORY and frames:
-                    frames = [frames[0], *self._share.unfold(fields, frames[1:])]
-                    command, fields = wire.decode(frames.pop(0))
-                if frames:
-                    self._share.measure(frames)
-                    self._share_more(self._share.offer())
-                self._take(command, fields, frames)
-            except zmq.Again:
+                if message := self._route.receive():
+                    self._read_message(message[0], message[1:])
                 #  Receiving may have consumed the event of a new connection.
-                if (self.ready or self._is_probing
-                        or not self._socket.poll(0, zmq.POLLIN | zmq.POLLOUT)):
+                elif (self.ready or self._is_probing
+                      or not self._socket.poll(0, zmq.POLLIN | zmq.POLLOUT)):
                     break
             except ConnectionError:
                 self._end()
@@ -414,6 +411,17 @@ class Peer:
             except Exception as error:
                 self._error = error
                 self._end()
+
+    def _read_message(self, header: bytes, frames: list[bytes]) -> None:
+        self._heard = time.monotonic()
+        command, fields = wire.decode(header)
+        if command == wire.MEMORY and frames:
+            header, frames = frames[0], self._share.unfold(fields, frames[1:])
+            command, fields = wire.decode(header)
+        if frames:
+            self._share.measure(frames)
+            self._share_more(self._share.offer())
+        self._take(command, fields, frames)
 
     def _take(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
         if "u" in fields:

@@ -58,9 +58,12 @@ class Remote:
 
     async def push(self, group: str, items: list[Item]) -> int:
         """Pushes the tasks of a flow, or a single one, and returns the number of the first."""
-        items = [Item(body, _traced(terms)) for body, terms in items]
-        return int(await _settled(self._run(_push_flow, group, items) if len(items) > 1
-                                  else self._run.push(self._client._kept, group, *items[0], OWN)))
+        if len(items) > 1:
+            items = [Item(body, _traced(terms)) for body, terms in items]
+            return int(await _settled(self._run(_push_flow, group, items)))
+        body, terms = items[0]
+        task = self._run.push(self._client._kept, group, body, _traced(terms), OWN)
+        return task if isinstance(task, int) else int(await task)
 
     async def push_many(self, group: str, bodies: list[bytes], terms: dict[str, Any]) -> list[int]:
         """Pushes a task for each body, and returns their numbers."""

@@ -12,7 +12,7 @@ import errno
 import os
 import socket
 import struct
-from typing import Callable, Optional, Protocol, Sequence
+from typing import Callable, Optional, Protocol, Sequence, cast
 
 import zmq
 
@@ -24,6 +24,7 @@ DIRECT_FROM = 8  # messages after which a direct connection is worth its costs
 READ = 64 << 10  # bytes that are read at once
 SIZE = struct.Struct("=I")
 MORE = 1 << 31  # bit of a size: another frame of the same message follows
+EVENTS, POLLIN = int(zmq.EVENTS), int(zmq.POLLIN)
 CONTEXT_FILES = 7  # descriptors of a context of libzmq, and of a poller
 SOCKET_FILES = 4  # descriptors of a socket with its monitor and its connection
 
@@ -92,7 +93,7 @@ class Route:
     def send(self, frames: Sequence[bytes]) -> None:
         """Sends a message, at the latest with the next turn of the event loop.
 
-        Raises zmq.Again if there is no connection.
+        Raises zmq.Again if there is no connection, and ConnectionError if it has ended.
         """
         if not self.direct:
             self._main.send_multipart(frames, zmq.NOBLOCK)
@@ -102,45 +103,52 @@ class Route:
             return
         if not self._out and not self._at_once:
             self._watcher.call_soon(self.flush)
-        for place, frame in enumerate(frames, 1):
-            self._out += SIZE.pack(len(frame) | MORE * (place < len(frames)))
+        for frame in frames[:-1]:
+            self._out += SIZE.pack(len(frame) | MORE)
             self._out += frame
+        self._out += SIZE.pack(len(frames[-1]))
+        self._out += frames[-1]
         if self._at_once:
-            self.flush()
+            self._write(self.direct)
 
     def flush(self) -> None:
         """Sends what the direct connection takes, and the rest when the broker has read."""
-        if not self.direct:
-            return
+        if self._out and self.direct:
+            try:
+                self._write(self.direct)
+            except ConnectionError:  # receive() reports the end
+                self._out.clear()
+                self._write(self.direct)
+
+    def _write(self, direct: socket.socket) -> None:
         try:
             while self._out:
-                del self._out[:self.direct.send(self._out)]
+                del self._out[:direct.send(self._out)]
         except BlockingIOError:
             pass
-        except ConnectionError:  # receive() reports the end
-            self._out.clear()
         if self._full != bool(self._out):
             self._full = not self._full
             if self._full:
-                self._watcher.add_writer(self.direct.fileno(), self.flush)
+                self._watcher.add_writer(direct.fileno(), self.flush)
             else:
-                self._watcher.remove_writer(self.direct.fileno())
+                self._watcher.remove_writer(direct.fileno())
 
     def receive(self) -> list[bytes]:
-        """Returns the frames of the next message.
+        """Returns the frames of the next message; none if no message is complete.
 
-        Raises zmq.Again if there is none, and ConnectionError when the direct connection has ended.
+        Raises ConnectionError when the direct connection has ended.
         """
         if not self.direct:
-            return self._main.recv_multipart(zmq.NOBLOCK)
-        while not (message := self._take()):
+            has_one = cast(int, self._main.get(EVENTS)) & POLLIN  # is faster than an exception
+            return self._main.recv_multipart(zmq.NOBLOCK) if has_one else []
+        while not (message := self._take() if self._in else []):
             if self._drained:
                 self._drained = False
-                raise zmq.Again
+                break
             try:
                 data = self.direct.recv(READ)
             except BlockingIOError:
-                raise zmq.Again from None
+                break
             if not data:
                 raise ConnectionError("the broker has ended the direct connection")
             self._drained = len(data) < READ
@@ -159,6 +167,8 @@ class Route:
                 self._frames.append(bytes(view[start:end]))
             self._at = end
             if not size & MORE:
+                if end == len(self._in):
+                    self._in, self._at = bytearray(), 0
                 message, self._frames = self._frames, []
                 return message
         del self._in[:self._at]

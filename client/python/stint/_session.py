@@ -90,9 +90,9 @@ class Request:
 def make_push(group: str, bodies: Sequence[bytes], terms: wire.Fields, **batch: int) -> Request:
     """Returns the request that pushes a task for each body."""
     items, frames = wire.pack(bodies)
-    if delay := terms.get("delay"):
+    terms = terms.copy()
+    if delay := terms.pop("delay", 0):
         items = [[item, delay] for item in items]
-    terms = {name: value for name, value in terms.items() if name != "delay"}
     return Request(wire.PUSH, frames, {"g": group, "t": items, "q": terms, **batch})
 
 

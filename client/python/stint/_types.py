@@ -115,9 +115,12 @@ class Type:
 
     def __init__(self, annotation: Any) -> None:
         self.annotation = annotation
+        self._scalar = annotation if annotation in (bool, int, float, str, NONE) else None
 
     def dump(self, value: Any, name: str, refer: Refer = _number) -> Any:
         """Returns a value as JSON's. One with calls or handles in it is checked by the worker."""
+        if type(value) is self._scalar:
+            return value
         sources = []
 
         def note(source: Any) -> Any:
@@ -141,6 +144,8 @@ class Type:
 
     def load(self, value: Any, name: str) -> Any:
         """Returns the value for one of JSON."""
+        if type(value) is self._scalar:
+            return value
         try:
             return msgspec.convert(value, self.annotation, str_keys=True, dec_hook=_load_other)
         except (TypeError, ValueError, msgspec.MsgspecError) as error:
@@ -247,15 +252,15 @@ class Signature:
     def dump(self, arguments: Sequence[Any], keywords: Mapping[str, Any],
              refer: Refer) -> tuple[list[Any], dict[str, Any]]:
         """Returns the arguments of a call as values of JSON."""
-        return self._convert(functools.partial(Type.dump, refer=refer), arguments, keywords)
+        return self._convert(Type.dump, arguments, keywords, refer)
 
     def load(self, arguments: Sequence[Any],
              keywords: Mapping[str, Any]) -> tuple[list[Any], dict[str, Any]]:
         """Returns the arguments that the function gets for these."""
         return self._convert(Type.load, arguments, keywords)
 
-    def _convert(self, convert: Callable[[Type, Any, str], Any], arguments: Sequence[Any],
-                 keywords: Mapping[str, Any]) -> tuple[list[Any], dict[str, Any]]:
+    def _convert(self, convert: Callable[..., Any], arguments: Sequence[Any],
+                 keywords: Mapping[str, Any], *rest: Any) -> tuple[list[Any], dict[str, Any]]:
         values, named = list(arguments), dict(keywords)
         for name in self._required[len(arguments):] if arguments else ():
             if name not in keywords:
@@ -266,10 +271,11 @@ class Signature:
                 more = at - len(self._places)
                 name, kind = self._places[at] if more < 0 else self._more
                 if kind:
-                    values[at] = convert(kind, value, name if more < 0 else f"{name}[{more}]")
+                    name = name if more < 0 else f"{name}[{more}]"
+                    values[at] = convert(kind, value, name, *rest)
             for name, value in keywords.items():
                 if kind := self._keywords.get(name, self._more_keywords):
-                    named[name] = convert(kind, value, name)
+                    named[name] = convert(kind, value, name, *rest)
         except TypeError as error:
             raise TypeError(f"wrong argument for {self._name}: {error}") from None
         return values, named

@@ -5,7 +5,8 @@ import os
 import marks
 import stint
 
-app = stint.App(os.environ["BENCH_GROUP"])
+GROUP = os.environ["BENCH_GROUP"]
+app = stint.App(GROUP, typed=True) if "typed" in GROUP else stint.App(GROUP)
 mark = app.function(marks.mark)
 
 
