@@ -127,7 +127,11 @@ s_make_groups (broker_t *self)
 {
     for (size_t index = 0; index < self->options.group_count; index++) {
         const broker_group_t *group = &self->options.groups [index];
-        core_set_group (self->core, group->name, &group->settings);
+        const char *refusal = core_set_group (self->core, group->name, &group->settings);
+        if (refusal)
+            stint_log (STINT_LOG_WARNING, "cluster.too_old",
+                       stint_field_text ("group", group->name),
+                       stint_field_text ("why", refusal));
     }
 }
 

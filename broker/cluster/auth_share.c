@@ -260,9 +260,8 @@ s_revoke (auth_share_t *self, s_file_t *file)
 //  Comparing the folder with the table
 
 static void
-s_offer (auth_share_t *self, record_t *change)
+s_offer (auth_share_t *self, record_access_t *change)
 {
-    change->kind = RECORD_ACCESS;
     self->offer (self->argument, change);
     self->again_at = 0;
 }
@@ -270,10 +269,11 @@ s_offer (auth_share_t *self, record_t *change)
 static void
 s_settle_file (auth_share_t *self, s_file_t *file)
 {
-    record_t record = {.name = stint_bytes_of (file->name), .state = ACCESS_VALID};
+    record_access_t record =
+        RECORD (ACCESS, .name = stint_bytes_of (file->name), .state = ACCESS_VALID);
     record.at = file->at;
-    record.payload = stint_bytes_of (file->text);
-    record.result = (stint_bytes_t){file->halves, file->size};
+    record.text = stint_bytes_of (file->text);
+    record.halves = (stint_bytes_t){file->halves, file->size};
     access_verdict_t verdict = access_judge (self->access, &record);
     uint32_t slot = access_named (self->access, record.name);
     if (verdict == ACCESS_SAME) {
@@ -325,9 +325,10 @@ s_settle_row (auth_share_t *self, uint32_t slot)
     }
     //  The leader's table changes while it takes the offer
     const access_row_t known = *row;
-    record_t record = {.name = stint_bytes_of (known.name), .state = ACCESS_REVOKED};
+    record_access_t record =
+        RECORD (ACCESS, .name = stint_bytes_of (known.name), .state = ACCESS_REVOKED);
     record.at = known.changed;
-    record.result = (stint_bytes_t){halves, ACCESS_HALF};
+    record.halves = (stint_bytes_t){halves, ACCESS_HALF};
     s_offer (self, &record);
 }
 

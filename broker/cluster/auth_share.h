@@ -18,7 +18,7 @@
 typedef struct auth_share auth_share_t;
 
 //  Receives a change that the table lacks. The record is valid during the call.
-typedef void (auth_share_offer_fn) (void *argument, const record_t *change);
+typedef void (auth_share_offer_fn) (void *argument, const record_access_t *change);
 
 //  Watches a folder of keys.
 auth_share_t *auth_share_new (const char *folder);

@@ -62,7 +62,7 @@ cluster_keys_has (const cluster_keys_t *self)
 //  Changes on their way to the leader
 
 static void
-s_pack (const record_t *change, stint_writer_t *out)
+s_pack (const record_access_t *change, stint_writer_t *out)
 {
     stint_write_array (out, FIELDS);
     stint_write_number (out, VERSION);
@@ -70,31 +70,31 @@ s_pack (const record_t *change, stint_writer_t *out)
     stint_write_number (out, change->state);
     stint_write_signed (out, change->at);
     stint_write_bytes (out, change->name);
-    stint_write_bytes (out, change->result);
-    stint_write_bytes (out, change->payload);
+    stint_write_bytes (out, change->halves);
+    stint_write_bytes (out, change->text);
 }
 
 //  Reads a change, which borrows the bytes. Returns false if it is none.
 
 static bool
-s_unpack (stint_reader_t *reader, record_t *change)
+s_unpack (stint_reader_t *reader, record_access_t *change)
 {
-    *change = (record_t){.kind = RECORD_ACCESS};
+    *change = RECORD (ACCESS);
     if (stint_read_array (reader) != FIELDS || stint_read_number (reader) != VERSION
         || stint_read_number (reader) != CHANGE)
         return false;
     change->state = stint_read_number (reader);
     change->at = stint_read_signed (reader);
     change->name = stint_read_bytes (reader);
-    change->result = stint_read_bytes (reader);
-    change->payload = stint_read_bytes (reader);
+    change->halves = stint_read_bytes (reader);
+    change->text = stint_read_bytes (reader);
     return !reader->bad && change->at >= 0 && !access_check (change);
 }
 
 bool
 cluster_take_key (cluster_t *cluster, stint_bytes_t header)
 {
-    record_t change;
+    record_access_t change;
     cluster_keys_t *self = cluster->keys;
     stint_reader_t reader = stint_reader_of (header);
     if (!stint_pack_valid (header, 2 * FIELDS) || !s_unpack (&reader, &change))
@@ -115,7 +115,7 @@ typedef struct {
 //  Sends a change to the leader, if its version knows them.
 
 static void
-s_send (cluster_t *cluster, const record_t *change)
+s_send (cluster_t *cluster, const record_access_t *change)
 {
     const discovery_t *discovery = &cluster->discovery;
     uint64_t leader = replica_leader (cluster->replica);
@@ -135,7 +135,7 @@ s_send (cluster_t *cluster, const record_t *change)
 }
 
 static void
-s_on_offer (void *argument, const record_t *change)
+s_on_offer (void *argument, const record_access_t *change)
 {
     const s_target_t *target = argument;
     if (target->now)
@@ -150,7 +150,7 @@ static void
 s_take_waiting (cluster_keys_t *self, const s_target_t *target)
 {
     stint_reader_t reader = stint_reader_of (stint_writer_bytes (&self->waiting));
-    record_t change;
+    record_access_t change;
     while (target->now && reader.at < reader.end && s_unpack (&reader, &change))
         core_offer_access (target->core, target->now, &change);
     self->waiting.size = 0;

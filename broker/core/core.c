@@ -145,24 +145,26 @@ core_set_defaults (core_t *self, const record_settings_t *defaults)
     }
 }
 
-void
+const char *
 core_set_group (core_t *self, const char *name, const record_settings_t *settings)
 {
-    record_t record = {.kind = RECORD_GROUP, .name = stint_bytes_of (name)};
+    record_group_t record = RECORD (GROUP, .name = stint_bytes_of (name));
     uint32_t found = groups_find (&self->groups, record.name);
     if (found)
         groups_describe (&self->groups, found, &record);
     else if (room_for_group (self, self->started_at, 0))
         record.group = groups_next (&self->groups);
     record_settings_merge (&record.settings, settings);
+    const char *refusal = core_refuse_settings (self, &record.settings);
     const record_settings_t known = row_group (self, found)->settings;
     const history_note_t note = {.groups = record.name,
                                  .by = stint_bytes_of ("configuration")};
     if (!record.group || (found && record_settings_equal (&record.settings, &known)))
-        return;
-    apply_now (self, &record);
+        return refusal;
+    apply_now (self, &record.head);
     history_settings (self, self->started_at, &note, found ? &known : NULL,
                       &record.settings, (stint_bytes_t){NULL, 0});
+    return refusal;
 }
 
 void
@@ -234,15 +236,15 @@ core_replay (core_t *self, uint64_t number, stint_bytes_t block)
         (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
     self->replayed_until = header.time;
     apply_period_block (self, header.time);
-    record_t record;
+    record_any_t record;
     int more;
     while ((more = record_read (&record, &reader)) == 1) {
-        record.block = number;
-        record.block_start = block.data;
-        fault = apply_check (self, &record);
+        record.head.block = number;
+        record.head.block_start = block.data;
+        fault = apply_check (self, &record.head);
         if (!fault)
-            fault = apply_record (self, &record);
-        if (!fault && record.kind == RECORD_PUSHED && memory_budget_is_exceeded (self))
+            fault = apply_record (self, &record.head);
+        if (!fault && record.head.kind == RECORD_PUSHED && memory_budget_is_exceeded (self))
             fault = MEMORY_FAULT;
         if (fault)
             return fault;
@@ -254,7 +256,9 @@ core_replay (core_t *self, uint64_t number, stint_bytes_t block)
         self->next_id = header.next_id;
     if (header.next_batch > self->batches.next_id)
         self->batches.next_id = header.next_batch;
-    return more < 0 ? "a record in it is malformed" : NULL;
+    return more == RECORD_TOO_NEW ? CORE_TOO_NEW
+           : more < 0             ? "a record in it is malformed"
+                                  : NULL;
 }
 
 stint_bytes_t
@@ -362,10 +366,10 @@ s_on_push_or_batch (core_t *core, int64_t now, stint_message_t *message, effects
         return;
     if (message->command == STP_PUSH)
         s_count_refusal (core, now, message, reply);
-    record_t record = {.kind = RECORD_GROUP_GONE};
+    record_group_gone_t record = RECORD (GROUP_GONE);
     record.group = groups_find (&core->groups, message->group);
     if (record.group && core->groups.groups.count > groups)
-        apply_now (core, &record);
+        apply_now (core, &record.head);
 }
 
 static void
@@ -549,7 +553,7 @@ s_strike_off_missing (core_t *self, int64_t now)
         if (entry->sessions == 0) {
             self->pools.missed = true;
             history_missing (self, now, entry->id);
-            apply_now (self, &(record_t){.kind = RECORD_WORKER_GONE, .id = entry->id});
+            apply_now (self, &RECORD (WORKER_GONE, .id = entry->id).head);
         }
     }
 }
@@ -732,10 +736,9 @@ core_drain (core_t *self)
 void
 core_stop (core_t *self, int64_t now, effects_t *out)
 {
-    apply_now (self, &(record_t){.kind = RECORD_CLOSED,
-                                 .id = self->next_id,
-                                 .at = now,
-                                 .further = self->doubted_id});
+    apply_now (self, &RECORD (CLOSED, .next_id = self->next_id, .at = now,
+                              .doubted_id = self->doubted_id)
+                          .head);
     self->history.stopped = true;
     for (uint32_t slot = self->sessions.heard.head; slot && effects_room (out) > 0;
          slot = row_session (self, slot)->heard_node.next)

@@ -32,7 +32,10 @@ void core_set_defaults (core_t *self, const record_settings_t *defaults);
 
 //  Creates a group, or changes those of its settings that are not zero. Does nothing when
 //  there are too many groups.
-void core_set_group (core_t *self, const char *name, const record_settings_t *settings);
+//  Settings for which a broker of the cluster is too old are left out. Returns null, or a
+//  message that says so, which is valid until the next call.
+const char *core_set_group (core_t *self, const char *name,
+                            const record_settings_t *settings);
 
 //  Sets the function that reads metadata and reserved keys when their block is not in
 //  memory. Without a call, the core omits this metadata, and these keys stay reserved.
@@ -52,7 +55,10 @@ journal_t *core_journal (const core_t *self);
 //  ---------------------------------------------------------------------------------
 //  Recovery: core_replay for each block in order, then core_recovered, once.
 
-//  Applies the records of one block. Returns null, or an error message.
+#define CORE_TOO_NEW "a newer version of stint wrote it"
+
+//  Applies the records of one block. Returns null, or an error message such as
+//  CORE_TOO_NEW.
 const char *core_replay (core_t *self, uint64_t number, stint_bytes_t block);
 
 //  Returns up to `size` bytes of unused memory, in which the next tasks are created.
@@ -89,7 +95,7 @@ void core_set_veto (core_t *self, core_veto_fn *veto, void *argument);
 //  Sets the function that answers BACKUP. Borrows the argument.
 void core_set_copy (core_t *self, life_copy_fn *copy, void *argument);
 
-//  Sets the newest kind of record that all brokers of the cluster can read, and the address
+//  Sets the version of records that all brokers of the cluster can read, and the address
 //  of one that can read no newer ones, which is borrowed until the next call.
 void core_tell_records (core_t *self, uint64_t newest, const char *oldest);
 

@@ -19,12 +19,11 @@ core_access (const core_t *core)
 }
 
 static void
-s_write (core_t *core, record_t *record, access_state_t state)
+s_write (core_t *core, record_access_t *record, access_state_t state)
 {
-    record->kind = RECORD_ACCESS;
     record->state = state;
-    record->number = core->access.revision + 1;
-    apply_now (core, record);
+    record->revision = core->access.revision + 1;
+    apply_now (core, &record->head);
 }
 
 //  Removes a row from the table.
@@ -32,21 +31,21 @@ s_write (core_t *core, record_t *record, access_state_t state)
 static void
 s_forget (core_t *core, uint32_t slot)
 {
-    record_t record;
+    record_access_t record;
     access_describe (&core->access, slot, &record);
-    record.payload.size = 0;
-    record.result.size = ACCESS_HALF;
+    record.text.size = 0;
+    record.halves.size = ACCESS_HALF;
     s_write (core, &record, ACCESS_FORGOTTEN);
 }
 
 //  Revokes a public half, and each key whose current half it is.
 
 static void
-s_revoke (core_t *core, const record_t *cause, const uint8_t *half)
+s_revoke (core_t *core, const record_access_t *cause, const uint8_t *half)
 {
     do {
-        record_t record = {.name = cause->name, .at = cause->at};
-        record.result = (stint_bytes_t){half, ACCESS_HALF};
+        record_access_t record = RECORD (ACCESS, .name = cause->name, .at = cause->at);
+        record.halves = (stint_bytes_t){half, ACCESS_HALF};
         s_write (core, &record, ACCESS_REVOKED);
     } while (access_find (&core->access, half, false));
 }
@@ -54,10 +53,10 @@ s_revoke (core_t *core, const record_t *cause, const uint8_t *half)
 //  Returns true when a record has this public half.
 
 static bool
-s_has (const record_t *record, const uint8_t *half)
+s_has (const record_access_t *record, const uint8_t *half)
 {
-    for (size_t at = 0; at < record->result.size; at += ACCESS_HALF) {
-        if (memcmp (record->result.data + at, half, ACCESS_HALF) == 0)
+    for (size_t at = 0; at < record->halves.size; at += ACCESS_HALF) {
+        if (memcmp (record->halves.data + at, half, ACCESS_HALF) == 0)
             return true;
     }
     return false;
@@ -66,15 +65,16 @@ s_has (const record_t *record, const uint8_t *half)
 //  Revokes the halves of a key that the new state of the key does not have; null: all.
 
 static void
-s_revoke_rest (core_t *core, const record_t *cause, uint32_t slot, const record_t *fresh)
+s_revoke_rest (core_t *core, const record_access_t *cause, uint32_t slot,
+               const record_access_t *fresh)
 {
     uint8_t halves [2 * ACCESS_HALF];
-    record_t known;
+    record_access_t known;
     if (!slot)
         return;
     access_describe (&core->access, slot, &known);
-    size_t size = known.result.size;
-    memcpy (halves, known.result.data, size);
+    size_t size = known.halves.size;
+    memcpy (halves, known.halves.data, size);
     //  The former half first: with the current one, the key itself ends
     for (size_t at = size; at > 0; at -= ACCESS_HALF) {
         if (!fresh || !s_has (fresh, halves + at - ACCESS_HALF))
@@ -99,10 +99,10 @@ s_make_room (core_t *core)
 }
 
 static void
-s_decide (core_t *core, record_t *offer)
+s_decide (core_t *core, record_access_t *offer)
 {
     access_t *access = &core->access;
-    const uint8_t *half = offer->result.data;
+    const uint8_t *half = offer->halves.data;
     access_verdict_t verdict = access_judge (access, offer);
     uint32_t slot = access_named (access, offer->name);
     if (offer->state == ACCESS_REVOKED && verdict == ACCESS_NEWER) {
@@ -116,7 +116,7 @@ s_decide (core_t *core, record_t *offer)
     }
     else if (verdict == ACCESS_OLDER) {
         //  The pair of an outdated file must not come back when the key is gone
-        record_t known;
+        record_access_t known;
         access_describe (access, slot, &known);
         if (!s_has (&known, half))
             s_revoke (core, offer, half);
@@ -124,9 +124,9 @@ s_decide (core_t *core, record_t *offer)
 }
 
 void
-core_offer_access (core_t *core, int64_t now, const record_t *offer)
+core_offer_access (core_t *core, int64_t now, const record_access_t *offer)
 {
-    record_t copy = *offer;
+    record_access_t copy = *offer;
     uint64_t before = core->access.revision;
     if (!core_may_write (core, RECORD_ACCESS) || access_check (offer)
         || access_judge (&core->access, offer) == ACCESS_SAME)

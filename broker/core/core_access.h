@@ -14,7 +14,7 @@ const access_t *core_access (const core_t *core);
 //  make it valid for all brokers, unless the table has it or a newer file of the key. A key
 //  pair that loses its validity is revoked. Does nothing while the cluster has a broker
 //  that cannot read the records.
-void core_offer_access (core_t *core, int64_t now, const record_t *offer);
+void core_offer_access (core_t *core, int64_t now, const record_access_t *offer);
 
 //  Forgets all valid keys after a restore: a backup may have keys that were revoked later,
 //  so the files in the folder decide. Halves that the backup knows as revoked remain so.

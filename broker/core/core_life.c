@@ -16,9 +16,10 @@ static void
 s_forget_workers (core_t *core)
 {
     while (core->roster.kept.head) {
-        apply_now (
-            core, &(record_t){.kind = RECORD_WORKER_GONE,
-                              .id = core->roster.workers.pool [core->roster.kept.head].id});
+        apply_now (core,
+                   &RECORD (WORKER_GONE,
+                            .id = core->roster.workers.pool [core->roster.kept.head].id)
+                        .head);
     }
 }
 
@@ -29,12 +30,12 @@ static void
 s_mark_batches (core_t *core)
 {
     for (uint32_t slot = 1; slot <= core->batches.batches.used; slot++) {
-        record_t record = {.kind = RECORD_KEPT_BATCH};
+        record_kept_batch_t record = RECORD (KEPT_BATCH);
         if (row_batch (core, slot)->id == 0)
             continue;
         batches_describe (&core->batches, slot, &record);
         record.at = BATCH_RESTORED;
-        apply_now (core, &record);
+        apply_now (core, &record.head);
     }
 }
 

@@ -98,7 +98,9 @@ static int
 s_broken (const char *directory, uint64_t block, const char *fault, char *error,
           size_t error_size)
 {
-    const char *advice = strstr (fault, "limits/")
+    const char *advice = strcmp (fault, CORE_TOO_NEW) == 0
+                             ? "run that version or a later one"
+                         : strstr (fault, "limits/")
                              ? "raise that limit"
                              : "data.mdb is damaged, so restore a backup: see stint backup";
     snprintf (error, error_size, "store %s, block %llu: %s; nothing was changed; %s",

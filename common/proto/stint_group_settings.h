@@ -1,10 +1,11 @@
 //  stint_group_settings: the settings of a group, one row for each
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  To add a setting of groups, add a row at the end of this table, and write the code that
-//  uses the setting. The rows generate the record in the journal, the broker's
-//  configuration, the validation of GROUP, the answer to a query, the command `stint group`
-//  with its help and, after `make tables`, the documentation.
+//  To add a setting of groups, add a row at the end of this table, count it in a new row of
+//  RECORD_VERSIONS (record_table.h), and write the code that uses the setting. The rows
+//  generate the record in the journal, the broker's configuration, the validation of GROUP,
+//  the answer to a query, the command `stint group` with its help and, after `make tables`,
+//  the documentation.
 //
 //  The values of all settings are numbers; 0 stands for the broker's own default. The
 //  journal stores the values in the order of the rows, so this order never changes.

@@ -2,11 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  To add an option of tasks, add a row to one of the lists, add a member with the same
-//  name at the end of stint_terms_t (stint_terms.h), run `make tables`, and write the code
-//  that uses the option. The rows generate the terms in the journal, the reader of PUSH,
-//  the C library's encoder, `stint push` with its help, `stint show`, `stint export` and
-//  `stint import`, the options of the packages for Python and Node, and the table in
-//  PROTOCOL.md.
+//  name at the end of stint_terms_t (stint_terms.h), count it in a new row of
+//  RECORD_VERSIONS (record_table.h), run `make tables`, and write the code that uses the
+//  option. The rows generate the terms in the journal, the reader of PUSH, the C library's
+//  encoder, `stint push` with its help, `stint show`, `stint export` and `stint import`,
+//  the options of the packages for Python and Node, and the table in PROTOCOL.md.
 //
 //  Options that are not terms of the task have code of their own everywhere: delay, after,
 //  after_batches, when and meta. Columns:

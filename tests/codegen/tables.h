@@ -55,6 +55,9 @@
     TABLE (json_manual)                                                                    \
     TABLE (limits_protocol)                                                                \
     TABLE (metrics_manual)                                                                 \
+    TABLE (record_encodings)                                                               \
+    TABLE (record_kinds)                                                                   \
+    TABLE (record_versions)                                                                \
     TABLE (refusals_protocol)                                                              \
     TABLE (states_protocol)                                                                \
     TABLE (states_python)                                                                  \

@@ -146,15 +146,15 @@ s_locks (const locks_t *self)
 {
     uint64_t digest = 0;
     for (uint32_t slot = 1; slot <= self->lockers.used; slot++) {
-        record_t record = {.kind = RECORD_LOCK};
+        record_lock_t record = RECORD (LOCK);
         if (!self->lockers.pool [slot].token)
             continue;
         locks_describe (self, slot, &record);
-        uint64_t part = stint_index_mix (record.fence ^ stint_index_mix (record.id));
+        uint64_t part = stint_index_mix (record.token ^ stint_index_mix (record.client));
         part = stint_index_mix (part ^ (uint64_t) record.at) + record.most;
         part = stint_index_mix (part ^ (uint64_t) record.until) + record.delay;
         part = stint_index_mix (part ^ record.task) + record.attempt;
-        if (record.state)
+        if (record.timed)
             part = stint_index_text (record.owner.data, record.owner.size, part + 1);
         part = stint_index_text (record.name.data, record.name.size, part);
         digest += stint_index_text (record.by.data, record.by.size, part);

@@ -6,9 +6,9 @@
 //  The tables, each with the function that writes a row into a record.
 
 #define HISTORY_TABLES(ROW)                                                                \
-    ROW (history.events, events_describe)                                                  \
-    ROW (history.marks, marks_describe)                                                    \
-    ROW (history.periods, periods_describe)
+    ROW (history.events, EVENT, events_describe)                                           \
+    ROW (history.marks, MARK, marks_describe)                                              \
+    ROW (history.periods, PERIOD, periods_describe)
 
 #define EACH_ROW(table)                                                                    \
     for (uint32_t slot = core->table.kept.head; slot;                                      \
@@ -35,7 +35,7 @@ core_audit_history (const core_t *core)
     return NULL;
 }
 
-#define ADD_LIVE(table, describe)                                                          \
+#define ADD_LIVE(table, ...)                                                               \
     EACH_ROW (table) live += JOURNAL_OVERHEAD + core->table.rows.pool [slot].kept.size;
 
 uint64_t
@@ -49,33 +49,30 @@ core_audit_history_live (const core_t *core)
 static uint64_t
 s_hash (const record_t *record)
 {
-    const uint64_t numbers [] = {
-        record->id,      record->sequence,         record->state, (uint64_t) record->at,
-        record->pushed,  (uint64_t) record->until, record->lost,  record->task,
-        record->producer};
-    const stint_bytes_t texts [] = {record->payload, record->name, record->by,
-                                    record->result};
     uint64_t hash = 1;
-    for (size_t index = 0; index < sizeof numbers / sizeof *numbers; index++)
-        hash = stint_index_mix (hash ^ numbers [index]) + index;
-    for (size_t index = 0; index < sizeof texts / sizeof *texts; index++)
-        hash = stint_index_text (texts [index].data, texts [index].size, hash);
+    for (const record_field_t *field = record_fields (record->kind); field->name; field++) {
+        const void *member = (const uint8_t *) record + field->offset;
+        const stint_bytes_t *text = member;
+        hash = field->encoding == RECORD_IS_BYTES
+                   ? stint_index_text (text->data, text->size, hash)
+                   : stint_index_mix (hash ^ *(const uint64_t *) member) + 1;
+    }
     return hash;
 }
 
-#define ADD_HASHES(table, describe)                                                        \
+#define ADD_HASHES(table, NAME, describe)                                                  \
     EACH_ROW (table)                                                                       \
     {                                                                                      \
-        record_t record = {.id = 0};                                                       \
+        struct record_##NAME record = RECORD (NAME);                                       \
         describe (&core->table, slot, &record);                                            \
-        digest += s_hash (&record);                                                        \
+        digest += s_hash (&record.head);                                                   \
     }
 
 uint64_t
 core_digest_events (const core_t *core)
 {
     uint64_t digest = 0;
-    ADD_HASHES (history.events, events_describe)
+    ADD_HASHES (history.events, EVENT, events_describe)
     return digest;
 }
 

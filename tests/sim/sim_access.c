@@ -189,7 +189,7 @@ s_put_half (uint8_t *bytes, uint32_t half)
 }
 
 static void
-s_describe (uint32_t name, s_file_t *file, record_t *record)
+s_describe (uint32_t name, s_file_t *file, record_access_t *record)
 {
     static const char *const names [NAMES] = {"ann", "bob", "eve", "kim"};
     s_put_half (file->bytes, file->half);
@@ -197,15 +197,15 @@ s_describe (uint32_t name, s_file_t *file, record_t *record)
     file->text [0] = file->half;
     file->text [1] = file->former;
     file->text [2] = file->edition;
-    *record = (record_t){.kind = RECORD_ACCESS, .name = stint_bytes_of (names [name])};
+    *record = RECORD (ACCESS, .name = stint_bytes_of (names [name]));
     record->state = ACCESS_VALID;
     record->at = file->at;
-    record->payload = (stint_bytes_t){(uint8_t *) file->text, sizeof file->text};
-    record->result = (stint_bytes_t){file->bytes, ACCESS_HALF * (file->former ? 2u : 1u)};
+    record->text = (stint_bytes_t){(uint8_t *) file->text, sizeof file->text};
+    record->halves = (stint_bytes_t){file->bytes, ACCESS_HALF * (file->former ? 2u : 1u)};
 }
 
 static void
-s_offer (s_world_t *self, const s_machine_t *machine, const record_t *change)
+s_offer (s_world_t *self, const s_machine_t *machine, const record_access_t *change)
 {
     if (self->leader == MACHINES || machine->cut || self->machines [self->leader].cut
         || sim_random (self->chance, 8) == 0)
@@ -232,7 +232,7 @@ s_settle_file (s_world_t *self, s_machine_t *machine, uint32_t name)
 {
     s_file_t *file = &machine->files [name];
     const access_t *access = core_access (machine->core);
-    record_t record;
+    record_access_t record;
     if (file->unread)
         file->at = access_time (file->changed, file->at);
     file->unread = false;
@@ -262,7 +262,7 @@ s_settle_row (s_world_t *self, s_machine_t *machine, uint32_t name)
 {
     s_file_t *file = &machine->files [name];
     const access_t *access = core_access (machine->core);
-    record_t record;
+    record_access_t record;
     uint8_t half [ACCESS_HALF];
     s_describe (name, file, &record);
     uint32_t slot = access_named (access, record.name);
@@ -274,9 +274,9 @@ s_settle_row (s_world_t *self, s_machine_t *machine, uint32_t name)
         s_write (file, &row);
         return;
     }
-    record_t change = {.kind = RECORD_ACCESS, .name = record.name, .at = row.changed};
+    record_access_t change = RECORD (ACCESS, .name = record.name, .at = row.changed);
     change.state = ACCESS_REVOKED;
-    change.result = (stint_bytes_t){half, ACCESS_HALF};
+    change.halves = (stint_bytes_t){half, ACCESS_HALF};
     s_offer (self, machine, &change);
 }
 

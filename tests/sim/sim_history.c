@@ -66,9 +66,10 @@ static bool
 s_holds (const sim_t *self, const sim_message_t *message)
 {
     const core_t *core = self->broker.core;
-    const record_t record = {.state = message->setting < BEGAN ? MARK_SEEN : MARK_ALERT,
-                             .name = stint_bytes_of (s_alerts [message->sequence]),
-                             .payload = stint_bytes_of (sim_groups [message->group])};
+    const record_mark_t record =
+        RECORD (MARK, .kind = message->setting < BEGAN ? MARK_SEEN : MARK_ALERT,
+                .alert = stint_bytes_of (s_alerts [message->sequence]),
+                .group = stint_bytes_of (sim_groups [message->group]));
     const marks_t *marks = &core->history.marks;
     return marks->rows.pool [marks_find (marks, &record)].until
            > history_wall (core, self->broker.now);

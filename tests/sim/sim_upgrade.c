@@ -48,11 +48,11 @@ s_look_at (sim_t *self, uint64_t number)
     const sim_block_t *block = sim_disk_block (&self->disk, number);
     stint_reader_t reader = stint_reader_of (
         (stint_bytes_t){block->data + JOURNAL_HEADER, block->size - JOURNAL_HEADER});
-    record_t record;
+    record_any_t record;
     while (record_read (&record, &reader) == 1)
-        sim_check (self, record.kind <= OLD_NEWEST, "C4",
+        sim_check (self, record.head.kind <= OLD_NEWEST, "C4",
                    "block %lu has a record %s, which a broker cannot read", number,
-                   record_name (record.kind));
+                   record_name (record.head.kind));
 }
 
 //  Checks the new blocks, and upgrades the older broker when its time has come.

@@ -57,16 +57,17 @@ replica_raft_free (struct raft_entry *entries, size_t count)
 bool
 replica_raft_change (stint_bytes_t block, members_t *members)
 {
-    record_t record;
+    record_any_t record;
     stint_bytes_t records = {block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER};
     if (records.size == 0 || !record_none_of_broker (block))
         return false;
     stint_reader_t reader = stint_reader_of (records);
-    if (record_read (&record, &reader) != 1 || record.kind != RECORD_MEMBERS)
+    if (record_read (&record, &reader) != 1 || record.head.kind != RECORD_MEMBERS)
         return false;
-    reader = stint_reader_of (record.payload);
-    return stint_pack_valid (record.payload, 4 * MEMBERS_MAX)
-           && members_read (members, &reader) && members_read_rest (members, record.result);
+    reader = stint_reader_of (record.members.list);
+    return stint_pack_valid (record.members.list, 4 * MEMBERS_MAX)
+           && members_read (members, &reader)
+           && members_read_rest (members, record.members.rest);
 }
 
 struct raft_entry *

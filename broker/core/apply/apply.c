@@ -28,7 +28,7 @@ s_forget_attempts (core_t *core, task_t *task)
 //  Adds the running attempt of a task, which ends with this record, to its failed attempts.
 
 static void
-s_note_attempt (core_t *core, task_t *task, const record_t *record)
+s_note_attempt (core_t *core, task_t *task, const record_failed_t *record)
 {
     task_attempt_t attempt = {task->until, record->at, TASK_PAST_LOST, ""};
     if (record->attempts < task->attempts)
@@ -36,10 +36,10 @@ s_note_attempt (core_t *core, task_t *task, const record_t *record)
     else if (record->failures > task->failures)
         attempt.end = TASK_PAST_FAILED;
     task->tried = true;
-    task_past_note (&core->past, task->id, &attempt, record->by);
+    task_past_note (&core->past, task->id, &attempt, record->worker);
     uint32_t group = record->state == STINT_DEAD ? 0 : task->group;
     task_past_arrange (&core->past, task->id, group, task->at);
-    task_past_set_reason (&core->past, task->id, group, record->result);
+    task_past_set_reason (&core->past, task->id, group, record->error);
 }
 
 static int64_t
@@ -97,19 +97,20 @@ s_join (task_t *task, uint64_t group)
 //  over.
 
 static bool
-s_end (core_t *core, uint32_t slot, const record_t *record, uint64_t state)
+s_end (core_t *core, uint32_t slot, uint64_t state, uint64_t block, int64_t until,
+       uint64_t position)
 {
     task_t *task = row_task (core, slot);
     if (!place_move (core, slot, state))
         return false;
-    place_unblock (core, record->block, slot);
+    place_unblock (core, block, slot);
     if (state != STINT_DONE) {
         groups_renew_kind (&core->groups, task, true);
         apply_steps_join (core, slot);
     }
-    task->until = record->until;
-    task->kept_for = place_kept_for (core, task->group, record);
-    task->holder = (uint32_t) record->position;
+    task->until = until;
+    task->kept_for = place_kept_for (core, task->group, until, NULL);
+    task->holder = (uint32_t) position;
     if (task->batch) {
         batch_t *batch = row_batch (core, task->batch);
         batch->done += state == STINT_DONE;
@@ -122,7 +123,7 @@ s_end (core_t *core, uint32_t slot, const record_t *record, uint64_t state)
         hold_tell (core, slot);
     if (task->waits)
         (state == STINT_DONE ? apply_no_more : apply_rest) (core, slot);
-    apply_met (core, record->block, after_key (task->id, false), state == STINT_DONE);
+    apply_met (core, block, after_key (task->id, false), state == STINT_DONE);
     return true;
 }
 
@@ -153,41 +154,44 @@ s_forget (core_t *core, uint32_t slot)
 //  for it.
 
 static bool
-s_has_need_room (const core_t *core, const record_t *record, const terms_t *terms)
+s_has_need_room (const core_t *core, uint64_t group, const terms_t *terms)
 {
-    return needs_room (&core->groups.needs, (uint32_t) record->group, terms->needs);
+    return needs_room (&core->groups.needs, (uint32_t) group, terms->needs);
 }
 
 //  Returns an error message if the unique key or the need in some terms does not fit.
 
 static const char *
-s_check_room (const core_t *core, const record_t *record, const terms_t *terms)
+s_check_room (const core_t *core, uint64_t group, const terms_t *terms)
 {
-    if (!core_key_fits (core, (uint32_t) record->group, terms->unique))
+    if (!core_key_fits (core, (uint32_t) group, terms->unique))
         return s_many_keys;
-    return terms->needs.size == 0 || s_has_need_room (core, record, terms) ? NULL
-                                                                           : s_many_needs;
+    return terms->needs.size == 0 || s_has_need_room (core, group, terms) ? NULL
+                                                                          : s_many_needs;
 }
 
-//  The tasks of a push that have no terms of their own.
+//  A push whose tasks are being created.
 
 typedef struct {
-    bool any;            //  The push has terms
-    const task_t *like;  //  A task that has these terms; null: none yet
-} s_shared_t;
+    stint_reader_t items;  //  The remaining tasks
+    bool any;              //  The push has terms for the tasks without their own
+    const task_t *like;    //  A task that has these terms; null: none yet
+    const char *fault;     //  Why a task was not created
+} s_adding_t;
 
 //  Creates the next task of a push. A task without terms of its own gets the terms of the
 //  whole push. Returns false when the push has no more tasks.
 
 static bool
-s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, s_shared_t *shared)
+s_add (core_t *core, const record_pushed_t *record, uint64_t index, uint32_t batch,
+       s_adding_t *adding)
 {
     record_item_t item;
-    if (!record_next (record, &item))
+    if (!record_next (&adding->items, &item))
         return false;
     const terms_t *terms = item.own ? &item.terms : &record->terms;
-    bool opens = item.own ? terms_any (terms) : shared->any && !shared->like;
-    if (opens && (record->fault = s_check_room (core, record, terms)) != NULL)
+    bool opens = item.own ? terms_any (terms) : adding->any && !adding->like;
+    if (opens && (adding->fault = s_check_room (core, record->group, terms)) != NULL)
         return false;
     uint32_t slot = tasks_add (&core->tasks, record->id + index);
     task_t *task = row_task (core, slot);
@@ -198,22 +202,23 @@ s_add (core_t *core, record_t *record, uint64_t index, uint32_t batch, s_shared_
     task->until = item.delay > 0 ? record->at + item.delay : 0;
     if (opens)
         groups_set_terms (&core->groups, task, terms, false);
-    else if (!item.own && shared->any)
-        kinds_copy (&core->groups.kinds, &core->groups.lanes, task, shared->like);
+    else if (!item.own && adding->any)
+        kinds_copy (&core->groups.kinds, &core->groups.lanes, task, adding->like);
     if (opens && !item.own && terms->unique.size == 0)
-        shared->like = task;
+        adding->like = task;
     if (!item.apart)
-        body_keep (core, task->group, &task->payload, record_place (record, item.payload));
+        body_keep (core, task->group, &task->payload,
+                   record_place (&record->head, item.payload));
     uint32_t sum = item.apart ? body_take (core, task) : 0;
     if (record->number >> RECORD_SUM_AT)
         task->sum = (item.apart ? sum : stint_sum (item.payload)) & TASK_SUM_MASK;
-    record->fault = apply_after (core, record->block, slot, item.after);
-    return !record->fault
+    adding->fault = apply_after (core, record->head.block, slot, item.after);
+    return !adding->fault
            && place_wait (core, slot, item.delay > 0 ? STINT_DELAYED : STINT_READY);
 }
 
 static const char *
-s_on_pushed (core_t *core, record_t *record)
+s_on_pushed (core_t *core, const record_pushed_t *record)
 {
     uint32_t count = record->item_count;
     if (count == 0)
@@ -222,19 +227,19 @@ s_on_pushed (core_t *core, record_t *record)
         return "it has more groups than limits/groups allows";
     if (core->tasks.tasks.capacity - core->tasks.tasks.count < count)
         return "it holds more tasks than limits/tasks allows";
-    if (apply_producer_full (core, record))
+    if (apply_producer_full (core, record->producer))
         return "it has more producers than limits/producers allows";
     if (record->batch && !batches_find (&core->batches, record->batch)
         && core->batches.batches.count == core->batches.batches.capacity)
         return "it has more batches than limits/batches allows";
-    if (!s_has_need_room (core, record, &record->terms))
+    if (!s_has_need_room (core, record->group, &record->terms))
         return s_many_needs;
 
     groups_ensure (&core->groups, (uint32_t) record->group);
     uint32_t batch = record->batch ? batches_ensure (&core->batches, record->batch) : 0;
     uint64_t index = 0;
-    s_shared_t shared = {terms_any (&record->terms), NULL};
-    while (s_add (core, record, index, batch, &shared))
+    s_adding_t adding = {record->items, terms_any (&record->terms), NULL, NULL};
+    while (index < count && s_add (core, record, index, batch, &adding))
         index++;
     if (batch) {
         row_batch (core, batch)->pushed += count;
@@ -245,15 +250,25 @@ s_on_pushed (core_t *core, record_t *record)
         core->next_id = record->id + count;
     if (record->producer)
         apply_producer_pushed (core, record, count);
-    const char *fault = record->fault ? record->fault : "a push in it is malformed";
+    const char *fault = adding.fault ? adding.fault : "a push in it is malformed";
     return index == count ? NULL : fault;
 }
 
-//  Begins the attempt with this index in a record of started attempts, counted from 0.
+static const char *
+s_on_timetable_run (core_t *core, const record_timetable_run_t *record)
+{
+    record_pushed_t push = {
+        record->head,          .id = record->id,           .group = record->group,
+        .at = record->at,      .items = record->task.item, .item_count = 1,
+        .terms = record->terms};
+    const char *fault = s_on_pushed (core, &push);
+    return fault ? fault : apply_timetable_run (core, record);
+}
+
+//  Begins an attempt of a task.
 
 static bool
-s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id,
-         uint32_t session)
+s_start (core_t *core, uint64_t id, uint64_t fence, int64_t at, uint32_t session)
 {
     uint32_t slot = tasks_find (&core->tasks, id);
     if (!slot)
@@ -264,15 +279,16 @@ s_start (core_t *core, const record_t *record, uint64_t index, uint64_t id,
         return false;
     if (task->waits)
         depends_start (&core->depends, depends_find (&core->depends, id));
-    task->fence = record->fence + index;
-    task->until = record->at;
+    task->fence = fence;
+    task->until = at;
     if (task->attempts < UINT16_MAX)
         task->attempts++;
     return true;
 }
 
 static const char *
-s_on_started (core_t *core, const record_t *record, uint32_t session, const uint32_t *slots)
+s_on_started (core_t *core, const record_started_t *record, uint32_t session,
+              const uint32_t *slots)
 {
     uint64_t row = record->further + 1;
     if (record->further >= RECORD_STARTS || row + record->other_count > RECORD_STARTS)
@@ -281,7 +297,7 @@ s_on_started (core_t *core, const record_t *record, uint32_t session, const uint
         uint64_t id = index < row ? record->id + index : record->others [index - row];
         if (slots)
             core->tasks.guess = slots [index];
-        if (!s_start (core, record, index, id, session))
+        if (!s_start (core, id, record->fence + index, record->at, session))
             return "it starts a task that has ended";
     }
     return NULL;
@@ -292,7 +308,7 @@ s_on_started (core_t *core, const record_t *record, uint32_t session, const uint
 //  says that its last attempt was timed: see place_wait.
 
 static const char *
-s_on_lease (core_t *core, const record_t *record)
+s_on_lease (core_t *core, const record_lease_t *record)
 {
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (!slot)
@@ -301,7 +317,7 @@ s_on_lease (core_t *core, const record_t *record)
     bool begins = task->fence != record->fence;
     bool resumes = !begins && record->until > 0 && task->state != STINT_RUNNING;
     uint16_t attempts = task->attempts;
-    if ((begins || resumes) && !s_start (core, record, 0, record->id, 0))
+    if ((begins || resumes) && !s_start (core, record->id, record->fence, record->at, 0))
         return "it starts a task that has ended";
     if (resumes) {
         retrying_remove (core, slot);
@@ -316,10 +332,10 @@ s_on_lease (core_t *core, const record_t *record)
 //  of the task has begun.
 
 static uint32_t
-s_attempt (core_t *core, const record_t *record)
+s_attempt (core_t *core, uint64_t id, uint64_t fence)
 {
-    uint32_t slot = tasks_find (&core->tasks, record->id);
-    return slot && row_task (core, slot)->fence == record->fence ? slot : 0;
+    uint32_t slot = tasks_find (&core->tasks, id);
+    return slot && row_task (core, slot)->fence == fence ? slot : 0;
 }
 
 //  Adds a failed attempt to the counts of its group, if the group exists. An attempt that
@@ -327,7 +343,7 @@ s_attempt (core_t *core, const record_t *record)
 //  such losses. Any other failed attempt leaves a delayed or dead task.
 
 static void
-s_count_failure (core_t *core, const record_t *record)
+s_count_failure (core_t *core, const record_failed_t *record)
 {
     group_t *group = row_group (core, record->group);
     bool dead = record->state == STINT_DEAD;
@@ -339,14 +355,14 @@ s_count_failure (core_t *core, const record_t *record)
 }
 
 static const char *
-s_on_failed (core_t *core, const record_t *record)
+s_on_failed (core_t *core, const record_failed_t *record)
 {
-    uint32_t slot = s_attempt (core, record);
+    uint32_t slot = s_attempt (core, record->id, record->fence);
     uint32_t batch = batches_find (&core->batches, record->batch);
     s_count_failure (core, record);
     if (!slot) {
         if (record->state == STINT_DEAD && !tasks_find (&core->tasks, record->id))
-            apply_met (core, record->block, after_key (record->id, false), false);
+            apply_met (core, record->head.block, after_key (record->id, false), false);
         if (batch && record->state == STINT_DEAD) {
             row_batch (core, batch)->dead++;
             batches_limit (&core->batches, batch);
@@ -366,19 +382,22 @@ s_on_failed (core_t *core, const record_t *record)
     task->lost = (uint16_t) record->lost;
     task->until = record->until;
     task->blame = record->blame & 15;
-    body_keep (core, task->group, &task->result, record_place (record, record->result));
-    bool legal = record->state == STINT_DEAD ? s_end (core, slot, record, STINT_DEAD)
-                                             : place_wait (core, slot, record->state);
+    body_keep (core, task->group, &task->result,
+               record_place (&record->head, record->error));
+    bool legal = record->state == STINT_DEAD
+                     ? s_end (core, slot, STINT_DEAD, record->head.block, record->until,
+                              record->position)
+                     : place_wait (core, slot, record->state);
     if (retries)
-        retrying_add (core, slot, record->result, 1);
-    s_apply_reason (core, slot, record->result);
+        retrying_add (core, slot, record->error, 1);
+    s_apply_reason (core, slot, record->error);
     return legal ? NULL : "it fails a task that was not running";
 }
 
 static const char *
-s_on_returned (core_t *core, const record_t *record)
+s_on_returned (core_t *core, const record_returned_t *record)
 {
-    uint32_t slot = s_attempt (core, record);
+    uint32_t slot = s_attempt (core, record->id, record->fence);
     if (!slot)
         return NULL;
     task_t *task = row_task (core, slot);
@@ -392,27 +411,27 @@ s_on_returned (core_t *core, const record_t *record)
 }
 
 static const char *
-s_on_collected (core_t *core, const record_t *record)
+s_on_collected (core_t *core, const record_collected_t *record)
 {
     uint32_t slot = batches_find (&core->batches, record->batch);
     if (!slot)
         return NULL;
     batch_t *batch = row_batch (core, slot);
     while (batch->outcomes.head
-           && row_task (core, batch->outcomes.head)->holder <= record->position) {
+           && row_task (core, batch->outcomes.head)->holder <= record->cursor) {
         const task_t *task = row_task (core, batch->outcomes.head);
-        if (batch_stays (record->state, task->state))
+        if (batch_stays (record->stays, task->state))
             batches_pass (&core->batches, core->tasks.tasks.pool, slot, task->holder);
         else
             s_forget (core, batch->outcomes.head);
     }
     batch->at = record->at;
-    batches_advance (&core->batches, slot, record->position);
+    batches_advance (&core->batches, slot, record->cursor);
     return NULL;
 }
 
 static const char *
-s_on_dropped (core_t *core, const record_t *record)
+s_on_dropped (core_t *core, const record_dropped_t *record)
 {
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (slot && !task_ended (row_task (core, slot)->state))
@@ -426,7 +445,7 @@ s_on_dropped (core_t *core, const record_t *record)
 //  text of its last failure is kept.
 
 static const char *
-s_on_retried (core_t *core, const record_t *record)
+s_on_retried (core_t *core, const record_retried_t *record)
 {
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (record->group <= core->groups.groups.used && row_group (core, record->group)->used)
@@ -445,7 +464,7 @@ s_on_retried (core_t *core, const record_t *record)
         return s_many_keys;
     if (!needs_room (&core->groups.needs, task->group, terms->needs))
         return s_many_needs;
-    const char *fault = apply_after (core, record->block, slot, record->after);
+    const char *fault = apply_after (core, record->head.block, slot, record->after);
     if (fault)
         return fault;
     if (task->batch)
@@ -472,7 +491,7 @@ s_on_retried (core_t *core, const record_t *record)
 //  of its end.
 
 static const char *
-s_restore (core_t *core, const record_t *record)
+s_restore (core_t *core, const record_kept_task_t *record)
 {
     if (record->state < STINT_DELAYED || record->state >= TASK_STATES)
         return "it has a task in an invalid state";
@@ -484,7 +503,7 @@ s_restore (core_t *core, const record_t *record)
         && core->batches.batches.count == core->batches.batches.capacity)
         return "it has more batches than limits/batches allows";
     bool ended = task_ended ((uint8_t) record->state);
-    const char *fault = ended ? NULL : s_check_room (core, record, &record->terms);
+    const char *fault = ended ? NULL : s_check_room (core, record->group, &record->terms);
     if (fault)
         return fault;
     groups_ensure (&core->groups, (uint32_t) record->group);
@@ -503,7 +522,7 @@ s_restore (core_t *core, const record_t *record)
     task->blame = record->blame & 15;
     if (terms_any (&record->terms))
         groups_set_terms (&core->groups, task, &record->terms, ended);
-    fault = apply_after (core, record->block, slot, record->after);
+    fault = apply_after (core, record->head.block, slot, record->after);
     if (ended)
         apply_rest (core, slot);
     else if (task->waits && record->state != STINT_BLOCKED)
@@ -512,7 +531,7 @@ s_restore (core_t *core, const record_t *record)
     if (task->batch)
         batches_hold (&core->batches, task->batch, task->id, 1);
     if (task_ended (task->state)) {
-        task->kept_for = place_kept_for (core, task->group, record);
+        task->kept_for = place_kept_for (core, task->group, record->until, record);
         task->holder = (uint32_t) record->position;
         if (task->batch)
             batches_end (&core->batches, core->tasks.tasks.pool, slot);
@@ -527,31 +546,38 @@ s_restore (core_t *core, const record_t *record)
 //  without the payload.
 
 static void
-s_recall_sum (task_t *task, const record_t *record)
+s_recall_sum (task_t *task, uint64_t number)
 {
     if (task->sum == 0)
-        task->sum = record->number >> RECORD_SUM_AT & TASK_SUM_MASK;
+        task->sum = number >> RECORD_SUM_AT & TASK_SUM_MASK;
 }
+
+//  The fields that the records of a task's end share with its full record.
+#define SAME_TASK(record)                                                                  \
+    .head = (record)->head, .id = (record)->id, .fence = (record)->fence,                  \
+    .group = (record)->group, .batch = (record)->batch, .number = (record)->number,        \
+    .at = (record)->at, .until = (record)->until, .attempts = (record)->attempts,          \
+    .failures = (record)->failures, .lost = (record)->lost, .position = (record)->position
 
 //  Ends a task as done or cancelled. If the block with the task's push has been trimmed,
 //  the record of the end first creates the task again, as a running task.
 
 static const char *
-s_on_ended (core_t *core, record_t *record, uint64_t state)
+s_on_ended (core_t *core, const record_done_t *record, uint64_t state)
 {
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (!slot) {
-        record->state = STINT_RUNNING;
-        record->terms.by = record->owner;
-        const char *fault = s_restore (core, record);
+        record_kept_task_t running = {SAME_TASK (record), .state = STINT_RUNNING};
+        running.terms.by = record->owner;
+        const char *fault = s_restore (core, &running);
         if (fault)
             return fault;
         slot = tasks_find (&core->tasks, record->id);
     }
     task_t *task = row_task (core, slot);
     task->blame = 0;
-    s_recall_sum (task, record);
-    if (!s_end (core, slot, record, state))
+    s_recall_sum (task, record->number);
+    if (!s_end (core, slot, state, record->head.block, record->until, record->position))
         return "it ends a task with an invalid state transition";
     if (state == STINT_DONE) {
         s_forget_attempts (core, task);
@@ -571,9 +597,18 @@ s_on_ended (core_t *core, record_t *record, uint64_t state)
         if (task->tried)
             task_past_arrange (&core->past, task->id, 0, task->at);
     }
-    body_keep (core, task->group, &task->result, record_place (record, record->result));
+    body_keep (core, task->group, &task->result,
+               record_place (&record->head, record->result));
     apply_blame (core, slot, record->result);
-    return record->recap.size > 0 ? apply_recap (core, task, record) : NULL;
+    return record->recap.size > 0 ? apply_recap (core, task, &record->head, record->recap)
+                                  : NULL;
+}
+
+static const char *
+s_on_cancelled (core_t *core, const record_cancelled_t *record)
+{
+    record_done_t end = {SAME_TASK (record), .result = record->reason};
+    return s_on_ended (core, &end, STINT_CANCELLED);
 }
 
 //  Gives a task the terms from its full record, after the record of its end has created it
@@ -597,7 +632,7 @@ s_make_kind (core_t *core, uint32_t slot, const terms_t *terms)
 }
 
 static const char *
-s_on_kept_task (core_t *core, const record_t *record)
+s_on_kept_task (core_t *core, const record_kept_task_t *record)
 {
     bool known = tasks_find (&core->tasks, record->id);
     if (!known) {
@@ -608,14 +643,14 @@ s_on_kept_task (core_t *core, const record_t *record)
     uint32_t slot = tasks_find (&core->tasks, record->id);
     task_t *task = row_task (core, slot);
     bool opens = !task->kind && !task_ended (task->state);
-    const char *full = opens ? s_check_room (core, record, &record->terms) : NULL;
+    const char *full = opens ? s_check_room (core, record->group, &record->terms) : NULL;
     if (full)
         return full;
-    s_recall_sum (task, record);
+    s_recall_sum (task, record->number);
     s_make_kind (core, slot, &record->terms);
     if (task_ended (task->state) && !task->waits) {
         //  The record of its end created it again, without its dependencies
-        const char *fault = apply_after (core, record->block, slot, record->after);
+        const char *fault = apply_after (core, record->head.block, slot, record->after);
         if (fault)
             return fault;
         apply_rest (core, slot);
@@ -632,61 +667,49 @@ s_on_kept_task (core_t *core, const record_t *record)
         }
     }
     if (record->result.size > 0 || task_ended (task->state))
-        body_keep (core, task->group, &task->result, record_place (record, record->result));
+        body_keep (core, task->group, &task->result,
+                   record_place (&record->head, record->result));
     else
         body_let_go (core, task->group, &task->result);
-    if (!known && !task_ended (task->state) && task->failures > 0 && !record->position)
+    if (!known && !task_ended (task->state) && task->failures > 0 && !record->not_failed)
         retrying_add (core, slot, record->result, task->failures);
     s_apply_reason (core, slot, record->result);
     apply_blame (core, slot, record->result);
-    return apply_recap (core, task, record);
+    return apply_recap (core, task, &record->head, record->recap);
 }
 
 static const char *
-s_on_closed (core_t *core, const record_t *record)
+s_on_closed (core_t *core, const record_closed_t *record)
 {
-    if (record->id > core->next_id)
-        core->next_id = record->id;
-    core->doubted_id = record->further;
+    if (record->next_id > core->next_id)
+        core->next_id = record->next_id;
+    core->doubted_id = record->doubted_id;
     return NULL;
 }
 
 const char *
-apply_record (core_t *core, record_t *record)
+apply_record (core_t *core, const record_t *record)
 {
     core->closed = record->kind == RECORD_CLOSED;
     switch ((int) record->kind) {
-        case RECORD_PUSHED:
-            return s_on_pushed (core, record);
+        APPLY_CASE (PUSHED, s_on_pushed);
+        APPLY_CASE (LEASE, s_on_lease);
+        APPLY_CASE (FAILED, s_on_failed);
+        APPLY_CASE (RETURNED, s_on_returned);
+        APPLY_CASE (CANCELLED, s_on_cancelled);
+        APPLY_CASE (COLLECTED, s_on_collected);
+        APPLY_CASE (DROPPED, s_on_dropped);
+        APPLY_CASE (KEPT_TASK, s_on_kept_task);
+        APPLY_CASE (TIMETABLE_RUN, s_on_timetable_run);
+        APPLY_CASE (CLOSED, s_on_closed);
+        APPLY_CASE (RETRIED, s_on_retried);
         case RECORD_STARTED:
-            return s_on_started (core, record, 0, NULL);
-        case RECORD_LEASE:
-            return s_on_lease (core, record);
+            return s_on_started (core, RECORD_AS (STARTED, record), 0, NULL);
         case RECORD_DONE:
-            return s_on_ended (core, record, STINT_DONE);
-        case RECORD_FAILED:
-            return s_on_failed (core, record);
-        case RECORD_RETURNED:
-            return s_on_returned (core, record);
-        case RECORD_CANCELLED:
-            return s_on_ended (core, record, STINT_CANCELLED);
-        case RECORD_COLLECTED:
-            return s_on_collected (core, record);
-        case RECORD_DROPPED:
-            return s_on_dropped (core, record);
-        case RECORD_KEPT_TASK:
-            return s_on_kept_task (core, record);
-        case RECORD_TIMETABLE_RUN: {
-            const char *fault = s_on_pushed (core, record);
-            return fault ? fault : apply_timetable_run (core, record);
-        }
-        case RECORD_CLOSED:
-            return s_on_closed (core, record);
-        case RECORD_RETRIED:
-            return s_on_retried (core, record);
+            return s_on_ended (core, RECORD_AS (DONE, record), STINT_DONE);
         case RECORD_BODY:
         case RECORD_BODY_META:
-            return body_note (core, record);
+            return body_note (core, RECORD_AS (BODY, record));
         default:
             return apply_to_table (core, record);
     }
@@ -695,9 +718,16 @@ apply_record (core_t *core, record_t *record)
 //  ---------------------------------------------------------------------------------
 //  Writing
 
+//  While a broker of the cluster is older, the leader does without the fields that it could
+//  not read. A gate has refused all else that is too new.
+
 static void
 s_write (core_t *core, record_t *record)
 {
+    if (!core_may_write (core, RECORD_NEWEST)) {
+        record_clear_newer (record, record_fields (record->kind), core->records);
+        assert (core_may_write (core, record_needs (record)));
+    }
     record_write (record, core->journal);
     record->block = journal_open (core->journal);
     record->block_start = journal_open_data (core->journal);
@@ -712,9 +742,10 @@ apply_now (core_t *core, record_t *record)
 }
 
 void
-apply_starts (core_t *core, record_t *record, uint32_t session, const uint32_t *slots)
+apply_starts (core_t *core, record_started_t *record, uint32_t session,
+              const uint32_t *slots)
 {
-    s_write (core, record);
+    s_write (core, &record->head);
     core->closed = false;
     const char *fault = s_on_started (core, record, session, slots);
     assert (!fault);
@@ -723,16 +754,14 @@ apply_starts (core_t *core, record_t *record, uint32_t session, const uint32_t *
 static void
 s_write_body (core_t *core, uint64_t id, stint_bytes_t meta, stint_bytes_t payload)
 {
-    record_t record;
-    record_clear (&record, meta.size > 0 ? RECORD_BODY_META : RECORD_BODY);
-    record.id = id;
-    record.meta = meta;
-    record.payload = payload;
-    apply_now (core, &record);
+    record_body_t record = RECORD (BODY, .id = id, .payload = payload, .meta = meta);
+    if (meta.size > 0)
+        record.head.kind = RECORD_BODY_META;
+    apply_now (core, &record.head);
 }
 
 void
-apply_push_bodies (core_t *core, record_t *record, bool whole)
+apply_push_bodies (core_t *core, record_pushed_t *record, bool whole)
 {
     record->apart = whole;
     for (uint32_t index = 0; index < record->item_count; index++) {
@@ -743,8 +772,8 @@ apply_push_bodies (core_t *core, record_t *record, bool whole)
 }
 
 void
-apply_task_body (core_t *core, record_t *record)
+apply_task_body (core_t *core, uint64_t id, record_payload_t *payload, stint_bytes_t meta)
 {
-    s_write_body (core, record->id, record->meta, record->payload);
-    record->apart = true;
+    s_write_body (core, id, meta, payload->bytes);
+    payload->apart = true;
 }

@@ -27,10 +27,11 @@ body_keep (core_t *core, uint32_t group, journal_place_t *place, journal_place_t
 //  Returns the location of the payload and of the metadata behind it.
 
 static journal_place_t
-s_both (const record_t *record)
+s_both (const record_body_t *record)
 {
-    return record_place (record, (stint_bytes_t){record->payload.data,
-                                                 record->payload.size + record->meta.size});
+    return record_place (
+        &record->head,
+        (stint_bytes_t){record->payload.data, record->payload.size + record->meta.size});
 }
 
 //  Payloads that the journal has in records of their own, before the record of their task.
@@ -38,7 +39,7 @@ s_both (const record_t *record)
 //  the number of a new task or higher numbers were left by a crash.
 
 const char *
-body_note (core_t *core, const record_t *record)
+body_note (core_t *core, const record_body_t *record)
 {
     bodies_t *bodies = &core->bodies;
     if (bodies->taken)
@@ -104,21 +105,21 @@ body_keep_meta (core_t *core, task_t *task)
 //  a task has not ended, its payload counts towards the limits of its key.
 
 void
-body_restore (core_t *core, task_t *task, const record_t *record)
+body_restore (core_t *core, task_t *task, const record_kept_task_t *record)
 {
     bool pending = !task_ended (task->state);
     bool done = task->state == STINT_DONE;
-    const body_t *body = record->apart ? s_find (&core->bodies, task->id) : NULL;
-    core->bodies.taken |= record->apart;
+    const body_t *body = record->payload.apart ? s_find (&core->bodies, task->id) : NULL;
+    core->bodies.taken |= record->payload.apart;
     if (done && (!body || body->meta == 0))
         return;
     if (pending)
         groups_count_pending (&core->groups, task, false);
-    if (record->apart)
+    if (record->payload.apart)
         body_take (core, task);
     else {
         body_keep (core, task->group, &task->payload,
-                   record_place (record, record->payload));
+                   record_place (&record->head, record->payload.bytes));
         task->meta = 0;
     }
     if (pending)

@@ -27,7 +27,7 @@ void body_let_go (core_t *core, uint32_t group, journal_place_t *place);
 
 //  Remembers the payload of a RECORD_BODY for the next record. Returns null, or an error
 //  message.
-const char *body_note (core_t *core, const record_t *record);
+const char *body_note (core_t *core, const record_body_t *record);
 
 //  Gives a task the payload that body_note remembered for it. Returns its checksum.
 uint32_t body_take (core_t *core, task_t *task);
@@ -36,7 +36,7 @@ uint32_t body_take (core_t *core, task_t *task);
 void body_keep_meta (core_t *core, task_t *task);
 
 //  Gives a recovered task the payload and the metadata of its full record.
-void body_restore (core_t *core, task_t *task, const record_t *record);
+void body_restore (core_t *core, task_t *task, const record_kept_task_t *record);
 
 //  Returns an error message when a task that may run has no payload; otherwise null.
 const char *body_missing (const core_t *core);

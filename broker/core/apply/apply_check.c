@@ -7,10 +7,10 @@
 #include "broker/core/state/batch.h"
 
 #define NUMBER_MAX (UINT64_MAX / 2)  //  Greatest number of a task or batch
-#define TIME_MAX (INT64_MAX / 2)     //  Later than any valid time plus any valid span
+#define UP_MAX (INT64_MAX / 2)       //  Most milliseconds since the boot of a machine
 
 static const char *
-s_check_group (const core_t *core, const record_t *record)
+s_check_group (const core_t *core, const record_group_t *record)
 {
     const record_settings_t *settings = &record->settings;
     if (!stint_wire_name_valid (record->name))
@@ -19,7 +19,7 @@ s_check_group (const core_t *core, const record_t *record)
         if (settings->list [index] > record_setting_table [index].most)
             return "it has a group with a setting that is out of its range";
     }
-    if (record->by.size > STINT_GROUP_MAX || !group_note_valid (record->result)
+    if (record->by.size > STINT_GROUP_MAX || !group_note_valid (record->reason)
         || !group_note_valid (record->by))
         return "it has a group that was stopped for a reason that is not valid text";
     if (record->level > RATE_LEVEL_MAX)
@@ -34,18 +34,18 @@ s_check_group (const core_t *core, const record_t *record)
 }
 
 static const char *
-s_check_description (const core_t *core, const record_t *record)
+s_check_description (const core_t *core, const record_description_t *record)
 {
-    if (record->payload.size > STINT_DESCRIPTION_MAX)
+    if (record->text.size > STINT_DESCRIPTION_MAX)
         return "it has a group with a description that is too long";
-    if (record->payload.size > 0
-        && (record->fence == 0 || core_is_future (core, record->fence)))
+    if (record->text.size > 0
+        && (record->version == 0 || core_is_future (core, record->version)))
         return "it has a description with a version that was never given out";
     return NULL;
 }
 
 static const char *
-s_check_batch (const core_t *core, const record_t *record)
+s_check_batch (const core_t *core, const record_batch_t *record)
 {
     if (!stint_wire_name_valid (record->name))
         return "it has a batch with an invalid name";
@@ -58,32 +58,43 @@ s_check_batch (const core_t *core, const record_t *record)
     uint32_t found = batches_find (&core->batches, record->batch);
     if (named != (found && row_batch (core, found)->key ? found : 0))
         return "it has two names for a batch, or two batches of one name";
+    return NULL;
+}
+
+static const char *
+s_check_kept_batch (const core_t *core, const record_kept_batch_t *record)
+{
+    record_batch_t opening = batch_opening (record);
+    const char *fault = s_check_batch (core, &opening);
+    if (fault)
+        return fault;
     uint64_t most = record->pushed;
     uint64_t ended = record->done + record->dead + record->cancelled;
-    if (record->kind == RECORD_BATCH_ALIAS) {
-        uint32_t known = batch_alias_find (&core->batches, record->id);
-        if (record->id == 0 || (known && (known != found || record->id == record->batch)))
+    if (record->head.kind == RECORD_BATCH_ALIAS) {
+        uint32_t found = batches_find (&core->batches, record->batch);
+        uint32_t known = batch_alias_find (&core->batches, record->alias);
+        if (record->alias == 0
+            || (known && (known != found || record->alias == record->batch)))
             return "it has a batch alias that collides with another batch's id";
     }
-    if (record->kind != RECORD_BATCH
-        && (most > NUMBER_MAX / 4 || record->done > most || record->dead > most
-            || record->cancelled > most || ended > most || record->again > NUMBER_MAX / 4
-            || record->position > ended + record->again))
+    if (most > NUMBER_MAX / 4 || record->done > most || record->dead > most
+        || record->cancelled > most || ended > most || record->again > NUMBER_MAX / 4
+        || record->collected > ended + record->again)
         return "it has a batch with more ended tasks than were pushed";
-    if (record->state > BATCH_FLAGS || record->failures > NUMBER_MAX
-        || record->result.size > BATCH_LABELS_MAX)
+    if (record->flags > BATCH_FLAGS || record->most > NUMBER_MAX
+        || record->labels.size > BATCH_LABELS_MAX)
         return "it has a batch in an impossible state";
     if (record->by.size > STINT_GROUP_MAX || !group_note_valid (record->by)
-        || !group_note_valid (record->payload))
+        || !group_note_valid (record->reason))
         return "it has a batch that was paused for a reason that is not valid text";
     return NULL;
 }
 
 static const char *
-s_check_rate (const record_t *record)
+s_check_rate (const record_rate_t *record)
 {
-    terms_t terms = {.key = record->by};
-    if (terms_check (&terms, 0) || (record->key_level > 0 && record->by.size == 0))
+    terms_t terms = {.key = record->key};
+    if (terms_check (&terms, 0) || (record->key_level > 0 && record->key.size == 0))
         return "it has a token bucket with an invalid key";
     if (record->level > RATE_LEVEL_MAX || record->key_level > RATE_LEVEL_MAX)
         return "it has a token bucket above the maximum level";
@@ -95,23 +106,38 @@ s_check_rate (const record_t *record)
 //  later pushes add to it.
 
 static const char *
-s_check_end (const core_t *core, const record_t *record)
+s_check_end (const core_t *core, uint64_t number)
 {
-    uint32_t slot = batches_find (&core->batches, record->batch);
+    uint32_t slot = batches_find (&core->batches, number);
     const batch_t *batch = row_batch (core, slot);
-    if (!terms_is_text (record->owner))
-        return "it has a task of a key with an invalid name";
-    if (!terms_is_text (record->unique))
-        return "it has a unique key that is not valid text";
+
     if (slot && batch->key && batch_ended (batch) >= batch->pushed)
         return "it ends more tasks of a batch than were pushed";
     return NULL;
 }
 
+static const char *
+s_check_done (const core_t *core, const record_done_t *record)
+{
+    if (!terms_is_text (record->owner))
+        return "it has a task of a key with an invalid name";
+    if (!terms_is_text (record->unique))
+        return "it has a unique key that is not valid text";
+    return s_check_end (core, record->batch);
+}
+
+static const char *
+s_check_blame (uint64_t blame)
+{
+    return blame > STINT_KILLS_MAX + 1
+               ? "it has a task that is charged with too many lost workers"
+               : NULL;
+}
+
 //  A retried task must be among the dead or cancelled tasks of its batch.
 
 static const char *
-s_check_retry (const core_t *core, const record_t *record)
+s_check_retry (const core_t *core, const record_retried_t *record)
 {
     uint32_t slot = batches_find (&core->batches, record->batch);
     const batch_t *batch = row_batch (core, slot);
@@ -123,30 +149,45 @@ s_check_retry (const core_t *core, const record_t *record)
     return NULL;
 }
 
+//  Checks what the records of unique keys, of tokens and of their ends have in common.
+
 static const char *
-s_check_unique (const record_t *record)
+s_check_unique (record_unique_t record)
 {
-    bool kept = record->kind != RECORD_UNIQUE_GONE;
-    stint_bytes_t text = record->name;
+    bool kept = record.head.kind != RECORD_UNIQUE_GONE;
+    stint_bytes_t text = record.name;
     bool token =
         text.size > 0 && text.size <= TERMS_TEXT_MAX && text.data [0] == RESERVED_TOKEN;
     if (text.size == 0
         || !terms_is_text ((stint_bytes_t){text.data + token, text.size - token})
-        || (kept && token != (record->kind == RECORD_TOKEN)))
+        || (kept && token != (record.head.kind == RECORD_TOKEN)))
         return "it has a unique key that is not valid text";
-    if (record->further >= STINT_LIST_MAX || record->keep > RECORD_SPAN_MAX)
-        return "it has a token with invalid terms";
-    if (!terms_is_text (record->owner) || record->whole.size > RESERVED_RECORD_MAX)
+    if (!terms_is_text (record.owner) || record.head.whole.size > RESERVED_RECORD_MAX)
         return "it has an invalid record of a unique key";
-    if (record->group == 0 || (kept && record->until == 0))
+    if (record.group == 0 || (kept && record.until == 0))
         return "it has a unique key without a task";
     return NULL;
 }
 
 static const char *
-s_check_lease (const record_t *record)
+s_check_unique_gone (const record_unique_gone_t *record)
 {
-    bool valid = record->fence > 0 && record->delay <= STINT_LEASE_MAX_MS
+    return s_check_unique (
+        (record_unique_t){record->head, .group = record->group, .name = record->name});
+}
+
+static const char *
+s_check_token (const record_token_t *record)
+{
+    if (record->further >= STINT_LIST_MAX || record->keep > RECORD_SPAN_MAX)
+        return "it has a token with invalid terms";
+    return s_check_unique (reserved_of_token (record));
+}
+
+static const char *
+s_check_lease (const record_lease_t *record)
+{
+    bool valid = record->fence > 0 && record->lease_ms <= STINT_LEASE_MAX_MS
                  && record->name.size <= STINT_GROUP_MAX && group_note_valid (record->name);
     return valid ? NULL : "it has an invalid timed lease";
 }
@@ -155,7 +196,7 @@ s_check_lease (const record_t *record)
 //  push without tasks may have a producer, but neither batch nor group.
 
 static const char *
-s_check_push (const core_t *core, const record_t *record)
+s_check_push (const core_t *core, const record_pushed_t *record)
 {
     bool again = record->item_count == 0;
     if (again && (record->producer == 0 || record->batch != 0 || record->group != 0))
@@ -167,80 +208,84 @@ s_check_push (const core_t *core, const record_t *record)
     return NULL;
 }
 
-//  Checks what only some kinds of records have.
+static const char *
+s_check_batch_ended (const record_batch_ended_t *record)
+{
+    bool valid = record->state == STINT_DONE || record->state == STINT_DEAD;
+    return valid ? NULL : "it has an invalid end of a batch";
+}
 
 static const char *
-s_check_kind (const core_t *core, const record_t *record)
+s_check_clock (const core_t *core, const record_clock_t *record)
 {
-    if (record->kind == RECORD_ACCESS)
-        return access_check (record);
-    if (record->kind >= RECORD_EVENT && record->kind <= RECORD_PERIOD)
-        return apply_history_check (record);
-    if (record->kind == RECORD_STEP || record->kind == RECORD_STEPS_GONE)
-        return apply_step_check (record);
-    if (record->kind == RECORD_PUSHED)
-        return s_check_push (core, record);
-    if (record->kind == RECORD_UNIQUE || record->kind == RECORD_UNIQUE_GONE
-        || record->kind == RECORD_TOKEN)
-        return s_check_unique (record);
-    if (record->kind == RECORD_GROUP)
-        return s_check_group (core, record);
-    if (record->kind == RECORD_DESCRIPTION)
-        return s_check_description (core, record);
-    if (record->kind == RECORD_RATE)
-        return s_check_rate (record);
-    if (record->kind == RECORD_BATCH || record->kind == RECORD_KEPT_BATCH
-        || record->kind == RECORD_BATCH_ALIAS)
-        return s_check_batch (core, record);
-    if (record->kind == RECORD_BATCH_ENDED && record->state != STINT_DONE
-        && record->state != STINT_DEAD)
-        return "it has an invalid end of a batch";
-    if (record->kind == RECORD_TIMETABLE || record->kind == RECORD_TIMETABLE_RUN
-        || record->kind == RECORD_TIMETABLE_META)
-        return apply_timetable_check (core, record);
-    if (record->kind == RECORD_LOCK || record->kind == RECORD_LOCK_GONE
-        || record->kind == RECORD_LOCK_VALUE)
-        return apply_lock_check (core, record);
-    if (record->kind == RECORD_DONE || record->kind == RECORD_CANCELLED)
-        return s_check_end (core, record);
-    if (record->kind == RECORD_LEASE)
-        return s_check_lease (record);
-    if (record->kind == RECORD_RETRIED)
-        return s_check_retry (core, record);
-    return NULL;
+    if (record->up > UP_MAX)
+        return "it has a clock that has run for too long";
+    return core_is_future (core, record->life) ? "it has a clock record from a future epoch"
+                                               : NULL;
 }
+
+//  The metadata of a task lies directly behind its payload.
+
+static const char *
+s_check_body_meta (const record_body_t *record)
+{
+    const uint8_t *payload = record->payload.data;  //  Null if the record has none
+    bool follows = payload && record->meta.data == payload + record->payload.size;
+    return follows && !stint_meta_check (record->meta)
+               ? NULL
+               : "it has a task with invalid metadata";
+}
+
+//  Like APPLY_CASE, for a check that needs only the record.
+#define ALONE_CASE(NAME, function)                                                         \
+    case RECORD_##NAME:                                                                    \
+        return function (RECORD_AS (NAME, record))
 
 const char *
 apply_check (const core_t *core, const record_t *record)
 {
-    if (!record_has_subject (record))
-        return "it has a record without a subject";
-    bool own = record->kind == RECORD_WORKER || record->kind == RECORD_WORKER_GONE
-               || record->kind == RECORD_LOCK;  //  Peers choose the numbers of workers and
-                                                //  locks
-    if ((record->id > NUMBER_MAX && !own) || record->batch > NUMBER_MAX)
-        return "it has an id that was never given out";
-    if (record->at < 0 || record->at > TIME_MAX || record->until < 0
-        || record->until > TIME_MAX)
-        return "it has an invalid time";
-    if (record->kind == RECORD_CLOCK && record->delay > TIME_MAX)
-        return "it has a clock that has run for too long";
-    if (record->kind == RECORD_CLOCK && core_is_future (core, record->fence))
-        return "it has a clock record from a future epoch";
-    if (record->kind == RECORD_TIMETABLE_RUN && record->id < core->next_id)
-        return "it reuses a task id that was given out before";
-    if (record->blame > STINT_KILLS_MAX + 1)
-        return "it has a task that is charged with too many lost workers";
-    if (terms_check (&record->terms, 0))
-        return "it has tasks with invalid terms";
-    if (record->kind == RECORD_BODY_META || record->kind == RECORD_TIMETABLE_META) {
-        const uint8_t *end = record->payload.data;  //  Null if the record has no payload
-        if (end)
-            end += record->payload.size;
-        bool follows = record->meta.data == end;
-        if (stint_meta_check (record->meta)
-            || (record->kind == RECORD_BODY_META && !follows))
-            return "it has a task with invalid metadata";
+    const char *fault = record_check (record);
+    if (fault)
+        return fault;
+    switch ((int) record->kind) {
+        APPLY_CASE (PUSHED, s_check_push);
+        APPLY_CASE (DONE, s_check_done);
+        APPLY_CASE (RETRIED, s_check_retry);
+        APPLY_CASE (GROUP, s_check_group);
+        APPLY_CASE (DESCRIPTION, s_check_description);
+        APPLY_CASE (BATCH, s_check_batch);
+        APPLY_CASE (TIMETABLE_RUN, apply_timetable_run_check);
+        APPLY_CASE (LOCK, apply_lock_check);
+        APPLY_CASE (LOCK_GONE, apply_lock_gone_check);
+        APPLY_CASE (LOCK_VALUE, apply_lock_value_check);
+        APPLY_CASE (CLOCK, s_check_clock);
+        ALONE_CASE (BATCH_ENDED, s_check_batch_ended);
+        ALONE_CASE (RATE, s_check_rate);
+        ALONE_CASE (LEASE, s_check_lease);
+        ALONE_CASE (TOKEN, s_check_token);
+        ALONE_CASE (UNIQUE_GONE, s_check_unique_gone);
+        ALONE_CASE (ACCESS, access_check);
+        ALONE_CASE (STEP, apply_step_check);
+        ALONE_CASE (EVENT, events_check);
+        ALONE_CASE (MARK, apply_mark_check);
+        ALONE_CASE (PERIOD, apply_period_check);
+        case RECORD_CANCELLED:
+            return s_check_end (core, RECORD_AS (CANCELLED, record)->batch);
+        case RECORD_FAILED:
+            return s_check_blame (RECORD_AS (FAILED, record)->blame);
+        case RECORD_KEPT_TASK:
+            return s_check_blame (RECORD_AS (KEPT_TASK, record)->blame);
+        case RECORD_BODY_META:
+            return s_check_body_meta (RECORD_AS (BODY, record));
+        case RECORD_UNIQUE:
+            return s_check_unique (*RECORD_AS (UNIQUE, record));
+        case RECORD_KEPT_BATCH:
+        case RECORD_BATCH_ALIAS:
+            return s_check_kept_batch (core, RECORD_AS (KEPT_BATCH, record));
+        case RECORD_TIMETABLE:
+        case RECORD_TIMETABLE_META:
+            return apply_timetable_check (RECORD_AS (TIMETABLE, record));
+        default:
+            return NULL;
     }
-    return s_check_kind (core, record);
 }

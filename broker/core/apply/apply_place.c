@@ -339,11 +339,11 @@ place_run (core_t *core, uint32_t slot, uint32_t session)
 //  A recovery puts the ready tasks in the order of their numbers, so no order rotates then.
 
 void
-place_lease (core_t *core, uint32_t slot, const record_t *record)
+place_lease (core_t *core, uint32_t slot, const record_lease_t *record)
 {
     order_t *order = groups_order (&core->groups, row_task (core, slot));
     hold_time (core, slot, record);
-    if (!order || !(record->state & LEASE_ORDERS))
+    if (!order || !(record->flags & LEASE_ORDERS))
         return;
     order->rotates = !core->replaying;
     s_advance (core, order);
@@ -377,14 +377,15 @@ place_bring (core_t *core, uint32_t slot, uint64_t state)
 }
 
 uint32_t
-place_kept_for (const core_t *core, uint32_t group, const record_t *record)
+place_kept_for (const core_t *core, uint32_t group, int64_t until,
+                const record_kept_task_t *full)
 {
     uint64_t keep = GROUPS_SETTING (&core->groups, group, keep_results);
-    if (record->kind == RECORD_KEPT_TASK && record->keep > 0)
-        keep = record->keep;
+    if (full && full->keep > 0)
+        keep = full->keep;
     else if (core->replaying) {
-        int64_t left = record->until - core->replayed_until;
-        if (record->kind != RECORD_KEPT_TASK || left > (int64_t) keep)
+        int64_t left = until - core->replayed_until;
+        if (!full || left > (int64_t) keep)
             keep = left > 0 ? (uint64_t) left : 0;
     }
     return (uint32_t) ((keep + TASK_KEPT_MS - 1) / TASK_KEPT_MS);

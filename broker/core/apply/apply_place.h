@@ -36,7 +36,7 @@ bool place_run (core_t *core, uint32_t slot, uint32_t session);
 
 //  Gives a running task the timed lease in a RECORD_LEASE, or notes that the last attempt
 //  of another task was timed.
-void place_lease (core_t *core, uint32_t slot, const record_t *record);
+void place_lease (core_t *core, uint32_t slot, const record_lease_t *record);
 
 //  Makes a task ready whose dependencies have ended, unless its state has changed since.
 void place_release (core_t *core, uint32_t slot);
@@ -50,8 +50,9 @@ void place_unblock (core_t *core, uint64_t block, uint32_t slot);
 void place_bring (core_t *core, uint32_t slot, uint64_t state);
 
 //  Returns for how long an ended task is kept, as it was decided at the task's end, for the
-//  member kept_for. Only the full record of a task stores this time. The record of an end
-//  was written at that moment, and its block not much later.
-uint32_t place_kept_for (const core_t *core, uint32_t group, const record_t *record);
+//  member kept_for. Only the `full` record of a task stores this time. Without one, the
+//  record of the end was written at that moment, and its block not much later.
+uint32_t place_kept_for (const core_t *core, uint32_t group, int64_t until,
+                         const record_kept_task_t *full);
 
 #endif

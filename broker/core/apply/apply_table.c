@@ -19,7 +19,7 @@
 //  the journal were trimmed.
 
 static const char *
-s_on_group (core_t *core, const record_t *record)
+s_on_group (core_t *core, const record_group_t *record)
 {
     if (record->group == 0 || record->group > core->limits.groups)
         return "it has more groups than limits/groups allows";
@@ -27,19 +27,19 @@ s_on_group (core_t *core, const record_t *record)
     groups_ensure (&core->groups, slot);
     groups_name (&core->groups, slot, record->name);
     group_t *group = row_group (core, slot);
-    group_note_set (&group->note, record->at, record->by, record->result);
+    group_note_set (&group->note, record->stopped_at, record->by, record->reason);
     period_counts_t open = periods_counts (&core->history.periods, &core->groups, slot);
     group->pushed = record->pushed;
     group->finished = record->done;
     group->failed = record->dead;
-    group->retried = record->failures;
+    group->retried = record->retried;
     group->lost = record->lost;
     group->cancellations = record->cancelled;
-    group->reactivated = record->again;
+    group->reactivated = record->reactivated;
     periods_rebase (&core->history.periods, &core->groups, slot, &open);
-    group->bucket.at = record->until;
+    group->bucket.at = record->measured_at;
     group->bucket.level = record->level;
-    apply_keep_record (core, record, &group->kept);
+    apply_keep_record (core, &record->head, &group->kept);
     group_kept_renew (&core->groups.kept, core->groups.groups.pool, slot);
     groups_set (&core->groups, slot, &record->settings);
     return NULL;
@@ -56,26 +56,26 @@ s_drop_description (core_t *core, group_t *group)
 //  A description stays in the journal, like a payload, and takes no memory of its own.
 
 static const char *
-s_on_description (core_t *core, const record_t *record)
+s_on_description (core_t *core, const record_description_t *record)
 {
     if (record->group > core->limits.groups)
         return "it has more groups than limits/groups allows";
     group_t *group = row_group (core, record->group);
     groups_ensure (&core->groups, (uint32_t) record->group);
     s_drop_description (core, group);
-    if (record->payload.size == 0)
+    if (record->text.size == 0)
         return NULL;
-    group->description = record_place (record, record->payload);
-    group->version = record->fence;
-    group->dead_letters = groups_key (&core->groups, record->name);
-    if (record->name.size > 0)
-        group->dead_name = record_place (record, record->name);
+    group->description = record_place (&record->head, record->text);
+    group->version = record->version;
+    group->dead_letters = groups_key (&core->groups, record->dead_letters);
+    if (record->dead_letters.size > 0)
+        group->dead_name = record_place (&record->head, record->dead_letters);
     journal_hold (core->journal, group->description);
     return NULL;
 }
 
 static const char *
-s_on_group_gone (core_t *core, const record_t *record)
+s_on_group_gone (core_t *core, const record_group_gone_t *record)
 {
     uint32_t slot = (uint32_t) record->group;
     group_t *group = row_group (core, slot);
@@ -95,8 +95,10 @@ s_on_group_gone (core_t *core, const record_t *record)
     return NULL;
 }
 
+//  Creates a batch if necessary, and notes where its record lies.
+
 static const char *
-s_on_batch (core_t *core, const record_t *record)
+s_open_batch (core_t *core, const record_batch_t *record)
 {
     if (!batches_find (&core->batches, record->batch)
         && core->batches.batches.count == core->batches.batches.capacity)
@@ -111,22 +113,41 @@ s_on_batch (core_t *core, const record_t *record)
     batches_name (&core->batches, slot, (uint32_t) record->group, record->name);
     word_copy (pool [slot].owner, sizeof pool [slot].owner, record->owner);
     pool [slot].at = pool [slot].opened = record->at;
-    if (record->kind != RECORD_BATCH) {
-        batch_alias_set (&core->batches, slot, record->id);
-        pool [slot].opened = record->until;
-        pool [slot].pushed = record->pushed;
-        pool [slot].done = record->done;
-        pool [slot].dead = record->dead;
-        pool [slot].cancelled = record->cancelled;
-        pool [slot].again = record->again;
-        pause_set (core, slot, record);
-        pool [slot].most = record->failures;
-        word_copy (pool [slot].labels, sizeof pool [slot].labels, record->result);
-        batches_pass (&core->batches, core->tasks.tasks.pool, slot, record->position);
-        batches_advance (&core->batches, slot, record->position);
-    }
-    apply_keep_record (core, record, &pool [slot].kept);
+    apply_keep_record (core, &record->head, &pool [slot].kept);
     batch_kept_renew (&core->batches.kept, pool, slot);
+    return NULL;
+}
+
+static const char *
+s_on_batch (core_t *core, const record_batch_t *record)
+{
+    const char *fault = s_open_batch (core, record);
+    if (!fault)
+        batches_limit (&core->batches, batches_find (&core->batches, record->batch));
+    return fault;
+}
+
+static const char *
+s_on_kept_batch (core_t *core, const record_kept_batch_t *record)
+{
+    record_batch_t opening = batch_opening (record);
+    const char *fault = s_open_batch (core, &opening);
+    if (fault)
+        return fault;
+    uint32_t slot = batches_find (&core->batches, record->batch);
+    batch_t *batch = row_batch (core, slot);
+    batch_alias_set (&core->batches, slot, record->alias);
+    batch->opened = record->opened_at;
+    batch->pushed = record->pushed;
+    batch->done = record->done;
+    batch->dead = record->dead;
+    batch->cancelled = record->cancelled;
+    batch->again = record->again;
+    pause_set (core, slot, record);
+    batch->most = record->most;
+    word_copy (batch->labels, sizeof batch->labels, record->labels);
+    batches_pass (&core->batches, core->tasks.tasks.pool, slot, record->collected);
+    batches_advance (&core->batches, slot, record->collected);
     batches_limit (&core->batches, slot);
     return NULL;
 }
@@ -135,15 +156,15 @@ s_on_batch (core_t *core, const record_t *record)
 //  effect.
 
 static const char *
-s_on_batch_ended (core_t *core, const record_t *record)
+s_on_batch_ended (core_t *core, const record_batch_ended_t *record)
 {
-    apply_met (core, record->block, after_key (record->batch, true),
+    apply_met (core, record->head.block, after_key (record->batch, true),
                record->state == STINT_DONE);
     return NULL;
 }
 
 static const char *
-s_on_batch_gone (core_t *core, const record_t *record)
+s_on_batch_gone (core_t *core, const record_batch_gone_t *record)
 {
     uint32_t slot = batches_find (&core->batches, record->batch);
     batch_t *batch = row_batch (core, slot);
@@ -160,19 +181,19 @@ s_on_batch_gone (core_t *core, const record_t *record)
 }
 
 static const char *
-s_on_producer (core_t *core, const record_t *record)
+s_on_producer (core_t *core, const record_kept_producer_t *record)
 {
-    if (apply_producer_full (core, record))
+    if (apply_producer_full (core, record->producer))
         return "it has more producers than limits/producers allows";
     uint32_t slot = producers_bring (&core->producers, record);
     producer_t *pool = core->producers.producers.pool;
-    apply_keep_record (core, record, &pool [slot].kept);
+    apply_keep_record (core, &record->head, &pool [slot].kept);
     producer_kept_renew (&core->producers.kept, pool, slot);
     return NULL;
 }
 
 static const char *
-s_on_producer_gone (core_t *core, const record_t *record)
+s_on_producer_gone (core_t *core, const record_producer_gone_t *record)
 {
     uint32_t slot = producers_find (&core->producers, record->producer);
     if (!slot)
@@ -183,20 +204,20 @@ s_on_producer_gone (core_t *core, const record_t *record)
 }
 
 static const char *
-s_on_worker (core_t *core, const record_t *record)
+s_on_worker (core_t *core, const record_worker_t *record)
 {
     if (!roster_find (&core->roster, record->id)
         && core->roster.workers.count == core->roster.workers.capacity)
         return "it has more workers than limits/sessions allows";
     uint32_t slot = roster_ensure (&core->roster, record->id);
     roster_entry_t *pool = core->roster.workers.pool;
-    apply_keep_record (core, record, &pool [slot].kept);
+    apply_keep_record (core, &record->head, &pool [slot].kept);
     roster_kept_renew (&core->roster.kept, pool, slot);
     return NULL;
 }
 
 static const char *
-s_on_worker_gone (core_t *core, const record_t *record)
+s_on_worker_gone (core_t *core, const record_worker_gone_t *record)
 {
     uint32_t slot = roster_find (&core->roster, record->id);
     if (!slot)
@@ -222,22 +243,22 @@ s_forget_bucket (core_t *core, uint32_t key)
 }
 
 static const char *
-s_set_bucket (core_t *core, const record_t *record)
+s_set_bucket (core_t *core, const record_rate_t *record)
 {
     lanes_t *lanes = &core->groups.lanes;
     lane_bucket_t *pool = lanes->buckets.pool;
     uint32_t key =
-        key_table_find (&lanes->keys.table, (uint32_t) record->group, record->by);
+        key_table_find (&lanes->keys.table, (uint32_t) record->group, record->key);
     uint32_t slot = lanes_find_bucket (lanes, key);
     if (!slot) {
         if (lanes->buckets.count == lanes->buckets.capacity)
             return "it has more per-key token buckets than limits/tasks allows";
-        key = key_table_open (&lanes->keys.table, (uint32_t) record->group, record->by);
+        key = key_table_open (&lanes->keys.table, (uint32_t) record->group, record->key);
         slot = lanes_add_bucket (lanes, key);
     }
     pool [slot].bucket.at = record->at;
     pool [slot].bucket.level = record->key_level;
-    apply_keep_record (core, record, &pool [slot].kept);
+    apply_keep_record (core, &record->head, &pool [slot].kept);
     lane_bucket_kept_renew (&lanes->kept, pool, slot);
     groups_renew_key (&core->groups, key);
     return NULL;
@@ -247,7 +268,7 @@ s_set_bucket (core_t *core, const record_t *record)
 //  exist yet gets its token bucket later, from its own record.
 
 static const char *
-s_on_rate (core_t *core, const record_t *record)
+s_on_rate (core_t *core, const record_rate_t *record)
 {
     if (record->group > core->limits.groups)
         return "it has more groups than limits/groups allows";
@@ -261,12 +282,12 @@ s_on_rate (core_t *core, const record_t *record)
     if (record->key_level > 0)
         return s_set_bucket (core, record);
     s_forget_bucket (core,
-                     key_table_find (&core->groups.lanes.keys.table, slot, record->by));
+                     key_table_find (&core->groups.lanes.keys.table, slot, record->key));
     return NULL;
 }
 
 static const char *
-s_on_unique_gone (core_t *core, const record_t *record)
+s_on_unique_gone (core_t *core, const record_unique_gone_t *record)
 {
     uint32_t slot = reserved_find (&core->reserved, (uint32_t) record->group, record->name);
     const reserved_key_t *key = &core->reserved.keys.pool [slot];
@@ -281,7 +302,7 @@ s_on_unique_gone (core_t *core, const record_t *record)
 //  Reserves a unique key or a token, in place of its earlier reservation.
 
 static const char *
-s_on_unique (core_t *core, const record_t *record)
+s_reserve (core_t *core, const record_unique_t *record, bool lasts)
 {
     if (record->group == 0 || record->group > core->limits.groups)
         return "it has more groups than limits/groups allows";
@@ -289,39 +310,54 @@ s_on_unique (core_t *core, const record_t *record)
         return "it has more unique keys than limits/tasks allows";
     groups_ensure (&core->groups, (uint32_t) record->group);
     uint32_t account = accounts_reserve (&core->groups.kinds.accounts, record->owner);
-    s_on_unique_gone (core, record);
-    core->reserved.keys.pool [reserved_add (&core->reserved, record)].account = account;
-    journal_hold_cold (core->journal, record->block);
+    s_on_unique_gone (core,
+                      &RECORD (UNIQUE_GONE, .group = record->group, .name = record->name));
+    core->reserved.keys.pool [reserved_add (&core->reserved, record, lasts)].account =
+        account;
+    journal_hold_cold (core->journal, record->head.block);
     return NULL;
 }
 
 static const char *
-s_on_clock (core_t *core, const record_t *record)
+s_on_unique (core_t *core, const record_unique_t *record)
+{
+    return s_reserve (core, record, false);
+}
+
+static const char *
+s_on_token (core_t *core, const record_token_t *record)
+{
+    record_unique_t reservation = reserved_of_token (record);
+    return s_reserve (core, &reservation, record->keep > 0);
+}
+
+static const char *
+s_on_clock (core_t *core, const record_clock_t *record)
 {
     clocks_known_t *known = &core->clock;
-    known->clocks = (stint_clocks_t){record->id, (int64_t) record->delay, record->until};
+    known->clocks = (stint_clocks_t){record->boot, (int64_t) record->up, record->wall};
     known->at = record->at;
-    if (record->fence > core->life.fence)
-        core->life.fence = record->fence;
-    apply_keep_record (core, record, &known->kept);
+    if (record->life > core->life.fence)
+        core->life.fence = record->life;
+    apply_keep_record (core, &record->head, &known->kept);
     return NULL;
 }
 
 static const char *
-s_on_jump (core_t *core, const record_t *record)
+s_on_jump (core_t *core, const record_jump_t *record)
 {
-    if (record->fence < CORE_JUMP_MIN || record->number > core->epoch)
+    if (record->fence < CORE_JUMP_MIN || record->epoch > core->epoch)
         return "it has a jump of the numbers that cannot have happened";
     core->jump.fence = record->fence;
-    core->jump.epoch = record->number;
+    core->jump.epoch = record->epoch;
     core->jump.at = record->at;
-    core->life.first_id = record->id;
-    apply_keep_record (core, record, &core->jump.kept);
+    core->life.first_id = record->first_id;
+    apply_keep_record (core, &record->head, &core->jump.kept);
     return NULL;
 }
 
 static const char *
-s_on_access (core_t *core, const record_t *record)
+s_on_access (core_t *core, const record_access_t *record)
 {
     access_t *access = &core->access;
     if (access->rows.count == ACCESS_MAX)
@@ -330,7 +366,7 @@ s_on_access (core_t *core, const record_t *record)
     if (!slot)
         return NULL;
     if (record->state != ACCESS_FORGOTTEN) {
-        apply_keep_record (core, record, &access->rows.pool [slot].kept);
+        apply_keep_record (core, &record->head, &access->rows.pool [slot].kept);
         access_kept_renew (&access->kept, access->rows.pool, slot);
         return NULL;
     }
@@ -340,85 +376,76 @@ s_on_access (core_t *core, const record_t *record)
 }
 
 bool
-apply_producer_full (const core_t *core, const record_t *record)
+apply_producer_full (const core_t *core, uint64_t producer)
 {
-    return record->producer && !producers_find (&core->producers, record->producer)
+    return producer && !producers_find (&core->producers, producer)
            && core->producers.producers.count == core->producers.producers.capacity;
 }
 
 const char *
-apply_found (core_t *core, const record_t *record)
+apply_found (core_t *core, const record_pushed_t *record)
 {
-    if (apply_producer_full (core, record))
+    if (apply_producer_full (core, record->producer))
         return "it has more producers than limits/producers allows";
     apply_producer_pushed (core, record, 0);
     return NULL;
 }
 
 void
-apply_producer_pushed (core_t *core, const record_t *record, uint32_t count)
+apply_producer_pushed (core_t *core, const record_pushed_t *record, uint32_t count)
 {
     uint32_t slot = producers_ensure (&core->producers, record->producer);
     producer_t *pool = core->producers.producers.pool;
     record_push_t push = {record->sequence, record->id, count};
     producers_push (&core->producers, slot, push, record->at);
-    pool [slot].gate = core->replaying ? 0 : record->block;
+    pool [slot].gate = core->replaying ? 0 : record->head.block;
     if (!pool [slot].kept.block) {
-        apply_keep_record (core, record, &pool [slot].kept);
+        apply_keep_record (core, &record->head, &pool [slot].kept);
         producer_kept_append (&core->producers.kept, pool, slot);
     }
 }
 
-//  Records of members matter to the replica only.
-
-static const char *
-s_on_members (core_t *core, const record_t *record)
-{
-    (void) core;
-    (void) record;
-    return NULL;
-}
-
-static apply_fn *const s_kinds [RECORD_NEWEST + 1] = {
-    [RECORD_GROUP] = s_on_group,
-    [RECORD_GROUP_GONE] = s_on_group_gone,
-    [RECORD_BATCH] = s_on_batch,
-    [RECORD_KEPT_BATCH] = s_on_batch,
-    [RECORD_BATCH_ALIAS] = s_on_batch,
-    [RECORD_BATCH_GONE] = s_on_batch_gone,
-    [RECORD_BATCH_ENDED] = s_on_batch_ended,
-    [RECORD_KEPT_PRODUCER] = s_on_producer,
-    [RECORD_PRODUCER_GONE] = s_on_producer_gone,
-    [RECORD_WORKER] = s_on_worker,
-    [RECORD_WORKER_GONE] = s_on_worker_gone,
-    [RECORD_RATE] = s_on_rate,
-    [RECORD_TIMETABLE] = apply_timetable,
-    [RECORD_TIMETABLE_META] = apply_timetable,
-    [RECORD_TIMETABLE_GONE] = apply_timetable_gone,
-    [RECORD_UNIQUE] = s_on_unique,
-    [RECORD_UNIQUE_GONE] = s_on_unique_gone,
-    [RECORD_LOCK] = apply_lock,
-    [RECORD_LOCK_GONE] = apply_lock_gone,
-    [RECORD_LOCK_VALUE] = apply_lock_value,
-    [RECORD_CLOCK] = s_on_clock,
-    [RECORD_MEMBERS] = s_on_members,
-    [RECORD_ACCESS] = s_on_access,
-    [RECORD_STEP] = apply_step,
-    [RECORD_STEPS_GONE] = apply_steps_gone,
-    [RECORD_WAITING] = apply_waiting,
-    [RECORD_EVENT] = apply_event,
-    [RECORD_MARK] = apply_mark,
-    [RECORD_PERIOD] = apply_period,
-    [RECORD_RECAPS_GONE] = apply_recaps_gone,
-    [RECORD_DESCRIPTION] = s_on_description,
-    [RECORD_TOKEN] = s_on_unique,
-    [RECORD_JUMP] = s_on_jump,
-};
-
 const char *
 apply_to_table (core_t *core, const record_t *record)
 {
-    apply_fn *apply = record->kind <= RECORD_NEWEST ? s_kinds [record->kind] : NULL;
-    return apply ? apply (core, record)
-                 : "it has a record of a kind that this version does not know";
+    switch ((int) record->kind) {
+        APPLY_CASE (GROUP, s_on_group);
+        APPLY_CASE (GROUP_GONE, s_on_group_gone);
+        APPLY_CASE (DESCRIPTION, s_on_description);
+        APPLY_CASE (BATCH, s_on_batch);
+        APPLY_CASE (BATCH_GONE, s_on_batch_gone);
+        APPLY_CASE (BATCH_ENDED, s_on_batch_ended);
+        APPLY_CASE (KEPT_PRODUCER, s_on_producer);
+        APPLY_CASE (PRODUCER_GONE, s_on_producer_gone);
+        APPLY_CASE (WORKER, s_on_worker);
+        APPLY_CASE (WORKER_GONE, s_on_worker_gone);
+        APPLY_CASE (RATE, s_on_rate);
+        APPLY_CASE (TIMETABLE_GONE, apply_timetable_gone);
+        APPLY_CASE (UNIQUE, s_on_unique);
+        APPLY_CASE (TOKEN, s_on_token);
+        APPLY_CASE (UNIQUE_GONE, s_on_unique_gone);
+        APPLY_CASE (LOCK, apply_lock);
+        APPLY_CASE (LOCK_GONE, apply_lock_gone);
+        APPLY_CASE (LOCK_VALUE, apply_lock_value);
+        APPLY_CASE (CLOCK, s_on_clock);
+        APPLY_CASE (JUMP, s_on_jump);
+        APPLY_CASE (ACCESS, s_on_access);
+        APPLY_CASE (STEP, apply_step);
+        APPLY_CASE (STEPS_GONE, apply_steps_gone);
+        APPLY_CASE (WAITING, apply_waiting);
+        APPLY_CASE (EVENT, apply_event);
+        APPLY_CASE (MARK, apply_mark);
+        APPLY_CASE (PERIOD, apply_period);
+        APPLY_CASE (RECAPS_GONE, apply_recaps_gone);
+        case RECORD_KEPT_BATCH:
+        case RECORD_BATCH_ALIAS:
+            return s_on_kept_batch (core, RECORD_AS (KEPT_BATCH, record));
+        case RECORD_TIMETABLE:
+        case RECORD_TIMETABLE_META:
+            return apply_timetable (core, RECORD_AS (TIMETABLE, record));
+        case RECORD_MEMBERS:  //  It matters to the replica only
+            return NULL;
+        default:
+            return "it has a record of a kind that this version does not know";
+    }
 }

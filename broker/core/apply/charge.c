@@ -19,11 +19,11 @@ s_forget (core_t *core, int64_t now, int looks, bool any)
     for (; looks > 0 && core->groups.lanes.kept.count > 0; looks--) {
         uint32_t found = groups_look (&core->groups, now, any);
         const lane_keys_t *keys = &core->groups.lanes.keys;
-        record_t record = {.kind = RECORD_RATE, .at = now};
+        record_rate_t record = RECORD (RATE, .at = now);
         record.group = keys->pool [found].head.group;
-        record.by = key_table_text (&keys->table, found);
+        record.key = key_table_text (&keys->table, found);
         if (found)
-            apply_now (core, &record);
+            apply_now (core, &record.head);
         if (found && any)
             return;
     }
@@ -51,7 +51,7 @@ charge_start (core_t *core, int64_t now, const task_t *task, uint32_t count)
     if (!group->rated)
         return;
     s_forget (core, now, LOOKS, false);
-    record_t record = {.kind = RECORD_RATE, .group = task->group, .at = now};
+    record_rate_t record = RECORD (RATE, .group = task->group, .at = now);
     uint32_t key = groups_task_key (groups, task);
     rate_limit_t limit = groups_rate (groups, task->group);
     rate_limit_t key_limit = groups_key_rate (groups, task->group);
@@ -59,11 +59,11 @@ charge_start (core_t *core, int64_t now, const task_t *task, uint32_t count)
         record.level = rate_level (&group->bucket, limit, now) + count * RATE_TOKEN;
     if (key && key_limit.hourly > 0 && s_room (core, now, key)) {
         const rate_t *bucket = lanes_bucket (&groups->lanes, key);
-        record.by = key_table_text (&groups->lanes.keys.table, key);
+        record.key = key_table_text (&groups->lanes.keys.table, key);
         record.key_level = rate_level (bucket, key_limit, now) + count * RATE_TOKEN;
     }
     if (record.level > 0 || record.key_level > 0)
-        apply_now (core, &record);
+        apply_now (core, &record.head);
 }
 
 void

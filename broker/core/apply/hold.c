@@ -62,7 +62,7 @@ hold_take (core_t *core, uint32_t task)
 }
 
 void
-hold_time (core_t *core, uint32_t slot, const record_t *record)
+hold_time (core_t *core, uint32_t slot, const record_lease_t *record)
 {
     task_t *task = row_task (core, slot);
     bool orphan = task->state == STINT_RUNNING && !task->timed;

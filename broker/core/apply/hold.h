@@ -19,7 +19,7 @@ void hold_take (core_t *core, uint32_t task);
 
 //  Notes that the last attempt of a task is timed. If it runs, gives it the lease in a
 //  RECORD_LEASE.
-void hold_time (core_t *core, uint32_t task, const record_t *record);
+void hold_time (core_t *core, uint32_t task, const record_lease_t *record);
 
 //  Returns the name of the worker that runs a task, or of the client that took it. Returns
 //  null for an orphan, and for a task that does not run.

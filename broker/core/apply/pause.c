@@ -20,15 +20,15 @@ s_update (core_t *core, uint32_t slot)
 }
 
 void
-pause_set (core_t *core, uint32_t slot, const record_t *record)
+pause_set (core_t *core, uint32_t slot, const record_kept_batch_t *record)
 {
     batch_t *batch = row_batch (core, slot);
     uint32_t was = (batch->flags & BATCH_PAUSED) != 0;
-    batch->flags = (uint32_t) record->state;
+    batch->flags = (uint32_t) record->flags;
     uint32_t is = (batch->flags & BATCH_PAUSED) != 0;
     core->batches.paused += is - was;
     row_group (core, batch->group)->paused_ready += (is - was) * batch->ready;
-    group_note_set (&batch->pause.note, record->stopped, record->by, record->payload);
+    group_note_set (&batch->pause.note, record->paused_at, record->by, record->reason);
     s_update (core, slot);
 }
 

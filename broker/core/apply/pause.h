@@ -43,7 +43,7 @@ pause_count_ready (core_t *core, const task_t *task, bool ready)
 }
 
 //  Sets from the full record of a batch whether the batch is paused, and who paused it.
-void pause_set (core_t *core, uint32_t batch, const record_t *record);
+void pause_set (core_t *core, uint32_t batch, const record_kept_batch_t *record);
 
 //  pause_set_aside moves a ready task of a paused batch from its queue to the list of the
 //  batch, and pause_take_away removes it from that list.

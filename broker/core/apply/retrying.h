@@ -7,7 +7,7 @@
 //
 //  Only a task whose `failures` is above 0 has such a reason, so other tasks cost no look
 //  into the table. The table follows from the records of attempts, and from the full
-//  records of tasks: see `position` in record.h.
+//  records of tasks: see `not_failed` in record_table.h.
 
 #ifndef BROKER_RETRYING_H
 #define BROKER_RETRYING_H

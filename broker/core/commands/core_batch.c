@@ -25,8 +25,7 @@
 static void
 s_forget_batch (core_t *core, uint32_t slot)
 {
-    apply_now (core,
-               &(record_t){.kind = RECORD_BATCH_GONE, .batch = row_batch (core, slot)->id});
+    apply_now (core, &RECORD (BATCH_GONE, .batch = row_batch (core, slot)->id).head);
 }
 
 //  Returns true when all tasks of a batch were deleted and no task depends on the batch.
@@ -124,20 +123,20 @@ s_read_wishes (const stint_message_t *message, s_wishes_t *wishes)
 //  is already in this state.
 
 static bool
-s_note_pause (int64_t now, const s_wishes_t *wishes, record_t *record)
+s_note_pause (int64_t now, const s_wishes_t *wishes, record_kept_batch_t *record)
 {
-    bool paused = record->state & BATCH_PAUSED;
+    bool paused = record->flags & BATCH_PAUSED;
     bool says = wishes->by.size > 0 || wishes->reason.size > 0;
     if (wishes->clear & BATCH_PAUSED) {
-        record->stopped = 0;
-        record->by = record->payload = (stint_bytes_t){NULL, 0};
+        record->paused_at = 0;
+        record->by = record->reason = (stint_bytes_t){NULL, 0};
         return paused;
     }
     if (!(wishes->set & BATCH_PAUSED) || (paused && !says))
         return false;
-    record->stopped = now;
+    record->paused_at = now;
     record->by = wishes->by;
-    record->payload = wishes->reason;
+    record->reason = wishes->reason;
     return true;
 }
 
@@ -145,13 +144,13 @@ s_note_pause (int64_t now, const s_wishes_t *wishes, record_t *record)
 //  are too old for aliases would lose it; then the number of the batch has to do.
 
 static void
-s_reopen_batch (core_t *core, int64_t now, record_t *record)
+s_reopen_batch (core_t *core, int64_t now, record_kept_batch_t *record)
 {
     record->at = now;
     if (!core_may_write (core, RECORD_BATCH_ALIAS))
         return;
-    record->kind = RECORD_BATCH_ALIAS;
-    record->id = core->batches.next_id;
+    record->head.kind = RECORD_BATCH_ALIAS;
+    record->alias = core->batches.next_id;
 }
 
 //  Changes a batch as requested, unless the batch is in that state already. The first
@@ -160,27 +159,26 @@ s_reopen_batch (core_t *core, int64_t now, record_t *record)
 static void
 s_fulfil (core_t *core, int64_t now, uint32_t slot, const s_wishes_t *wishes)
 {
-    record_t record = {.kind = RECORD_KEPT_BATCH};
+    record_kept_batch_t record = RECORD (KEPT_BATCH);
     batches_describe (&core->batches, slot, &record);
-    uint64_t flags = (record.state | wishes->set) & ~(uint64_t) wishes->clear;
+    uint64_t flags = (record.flags | wishes->set) & ~(uint64_t) wishes->clear;
     bool same =
-        !s_note_pause (now, wishes, &record) && flags == record.state
-        && record.at != BATCH_RESTORED
-        && (!wishes->limits || wishes->most == record.failures)
+        !s_note_pause (now, wishes, &record) && flags == record.flags
+        && record.at != BATCH_RESTORED && (!wishes->limits || wishes->most == record.most)
         && (!wishes->labelled || word_is (wishes->labels, row_batch (core, slot)->labels));
     if (same)
         return;
-    if (wishes->limits && wishes->most != record.failures) {
-        record.failures = wishes->most;
+    if (wishes->limits && wishes->most != record.most) {
+        record.most = wishes->most;
         flags &= ~(uint64_t) (BATCH_ABORTING | BATCH_ABORTED);
     }
     if (wishes->labelled)
-        record.result = wishes->labels;
+        record.labels = wishes->labels;
     if (record.at == BATCH_RESTORED)
         s_reopen_batch (core, now, &record);
-    record.state = flags;
+    record.flags = flags;
     dependency_reserve (core, 0);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     dependency_batch_ended (core, slot);
     wait_batch_ended (core, now, slot);
 }
@@ -191,13 +189,13 @@ uint32_t
 core_batch (core_t *core, const right_t *asker, int64_t now, stint_bytes_t group,
             stint_bytes_t name)
 {
-    record_t record = {.kind = RECORD_BATCH, .batch = core->batches.next_id, .at = now};
+    record_batch_t record = RECORD (BATCH, .batch = core->batches.next_id, .at = now);
     record.group = room_has_batch (core, now) ? core_group (core, group) : 0;
     if (!record.group || !room_for_batch (core, now))
         return 0;
     record.name = name;
     record.owner = permission_who (asker, (stint_bytes_t){NULL, 0});
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     return batches_find (&core->batches, record.batch);
 }
 
@@ -281,15 +279,15 @@ s_collect_batch (core_t *core, int64_t now, uint32_t session,
     }
     batches_collect (&core->batches, slot, session, message->request, message->count);
     if (message->cursor > batch->collected) {
-        record_t record = {.kind = RECORD_COLLECTED, .batch = batch->id, .at = now};
-        record.position = message->cursor;
-        record.state = (batch->flags & BATCH_KEEPS)
+        record_collected_t record = RECORD (COLLECTED, .batch = batch->id, .at = now);
+        record.cursor = message->cursor;
+        record.stays = (batch->flags & BATCH_KEEPS)
                        || dependency_keeps_batch (core, batch, message->cursor);
-        if (!record.state
+        if (!record.stays
             && (word_is (message->operation, "keep")
                 || undecided_in_batch (core, batch, message->cursor)))
-            record.state = BATCH_FAILED_STAY;
-        apply_now (core, &record);
+            record.stays = BATCH_FAILED_STAY;
+        apply_now (core, &record.head);
     }
 }
 
@@ -485,12 +483,12 @@ core_on_collect (core_t *core, int64_t now, stint_message_t *message, bool outda
 static void
 s_mark_abort (core_t *core, uint32_t batch, uint32_t flag)
 {
-    record_t record = {.kind = RECORD_KEPT_BATCH};
+    record_kept_batch_t record = RECORD (KEPT_BATCH);
     batches_describe (&core->batches, batch, &record);
     uint64_t lasting = BATCH_KEEPS | BATCH_PAUSED;
-    record.state = (record.state & lasting) | BATCH_SEALED | flag;
+    record.flags = (record.flags & lasting) | BATCH_SEALED | flag;
     dependency_reserve (core, 0);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     if (flag == BATCH_ABORTING)
         dependency_batch_ended (core, batch);
 }

@@ -43,13 +43,13 @@ typedef struct {
     uint32_t session;      //  Session of the client
     const right_t *asker;  //  Its rights; null: all rights
     const stint_message_t *message;
-    uint64_t list_bytes;  //  Bytes of the list, with small payloads
-    uint64_t bytes;       //  Bytes of the list and all payloads
-    uint32_t group;       //  Slot of the group; 0: a new group
-    uint32_t batch;       //  Slot of the batch; 0: none
-    record_t record;      //  Tasks of the push, and the terms that they share
-    unique_key_t unique;  //  Unique key of its only task
-    unique_list_t list;   //  Unique keys of its several tasks
+    uint64_t list_bytes;     //  Bytes of the list, with small payloads
+    uint64_t bytes;          //  Bytes of the list and all payloads
+    uint32_t group;          //  Slot of the group; 0: a new group
+    uint32_t batch;          //  Slot of the batch; 0: none
+    record_pushed_t record;  //  Tasks of the push, and the terms that they share
+    unique_key_t unique;     //  Unique key of its only task
+    unique_list_t list;      //  Unique keys of its several tasks
     token_t token;
     dependency_t depend;
     step_import_t steps;  //  Steps that the tasks bring from another broker
@@ -108,7 +108,7 @@ s_disk_full_of (const s_push_t *push)
 static uint64_t
 s_count_reserving (const s_push_t *push)
 {
-    const record_t *record = &push->record;
+    const record_pushed_t *record = &push->record;
     if (!push->asker || *push->token.text || !record->tasks)
         return *push->token.text || record->terms.unique_for;
     uint64_t count = 0;
@@ -295,7 +295,7 @@ s_read_tasks (s_push_t *push)
 static const char *
 s_place_fault (s_push_t *push)
 {
-    record_t *record = &push->record;
+    record_pushed_t *record = &push->record;
     if (children_wait_for_parent (push->core, push->batch, push->group, record))
         return "a child with the order of a task that waits for it would never run";
     return dependency_resolve (&push->depend, record, &push->core->packed);
@@ -308,7 +308,7 @@ static bool
 s_write (s_push_t *push, effects_t *out)
 {
     core_t *core = push->core;
-    record_t *record = &push->record;
+    record_pushed_t *record = &push->record;
     record->fault = s_place_fault (push);
     if (record->fault)
         return false;
@@ -326,11 +326,12 @@ s_write (s_push_t *push, effects_t *out)
             return false;
     }
     if (*push->token.text || push->message->after)
-        record_reserve (record, core->journal, push->steps.journal_bytes + FOLLOWING_BYTES);
+        record_reserve (&record->head, core->journal,
+                        push->steps.journal_bytes + FOLLOWING_BYTES);
     if (push->steps.count > 0)
         step_import_push (core, record, &push->steps);
     else
-        apply_now (core, record);
+        apply_now (core, &record->head);
     if (*push->token.text)
         token_keep (core, &push->token, record, push->message->list_count);
     if (push->message->after)
@@ -347,7 +348,7 @@ static void
 s_prepare (s_push_t *push)
 {
     core_t *core = push->core;
-    record_t *record = &push->record;
+    record_pushed_t *record = &push->record;
     const batch_t *batch = row_batch (core, push->batch);
     record->producer = push->message->producer;
     record->sequence = push->message->sequence;
@@ -489,7 +490,7 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     s_push_t push = {.core = core, .now = now, .message = message};
     push.session = out->session;
     push.asker = out->asker;
-    push.record.kind = RECORD_PUSHED;
+    push.record.head.kind = RECORD_PUSHED;
     push.record.at = now;
     s_measure (&push);
     //  A new group has slot 0, with the default settings, until the push is accepted: a
@@ -505,6 +506,8 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         return;
     }
     bool valid = s_read_tasks (&push);
+    if (valid && core_refuse_record (core, &push.record.head, out))
+        return;
     push.unique =
         unique_key_look (core, out->asker, now, push.group, valid ? &push.record : NULL);
     if (valid)

@@ -86,6 +86,14 @@ const char *core_refuse_meta (core_t *core);
 const char *core_refuse_token (core_t *core);   //  The same for the token of a push
 const char *core_refuse_follow (core_t *core);  //  The same for TERMS_FOLLOW
 
+//  Clears the settings that a broker of the cluster could not read. Returns an error
+//  message if there was one, otherwise null. Valid until the next call.
+const char *core_refuse_settings (core_t *core, record_settings_t *settings);
+
+//  Refuses a command whose record has tasks with options that not all brokers can read.
+//  Returns false if all can.
+bool core_refuse_record (core_t *core, const record_t *record, effects_t *out);
+
 //  Refuses a command that may write records which not all brokers can read. Returns false
 //  for any other command.
 bool core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out);

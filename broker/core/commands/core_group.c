@@ -72,16 +72,16 @@ s_read_settings (const stint_message_t *message, record_settings_t *settings, bo
 
 static void
 s_note (const core_t *core, const right_t *asker, int64_t now,
-        const stint_message_t *message, uint32_t found, record_t *record)
+        const stint_message_t *message, uint32_t found, record_group_t *record)
 {
     const record_settings_t *before = &row_group (core, found)->settings;
     bool stopped = record->settings.paused || record->settings.draining;
     bool says = stint_wire_has (message, 'm') || stint_wire_has (message, 'n');
     if (stopped && !says && found && (before->paused || before->draining))
         return;
-    record->result = stopped ? message->text : (stint_bytes_t){NULL, 0};
+    record->reason = stopped ? message->text : (stint_bytes_t){NULL, 0};
     record->by = stopped ? permission_who (asker, message->name) : (stint_bytes_t){NULL, 0};
-    record->at = stopped ? now : 0;
+    record->stopped_at = stopped ? now : 0;
 }
 
 //  Creates a group or changes its settings. Returns its slot, or 0 after a refusal.
@@ -91,12 +91,13 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
 {
     bool stops = false;
     uint32_t found = groups_find (&core->groups, message->group);
-    record_t record = {.kind = RECORD_GROUP, .name = message->group};
+    record_group_t record = RECORD (GROUP, .name = message->group);
     if (found)
         groups_describe (&core->groups, found, &record);
     else
         record.group = groups_next (&core->groups);
-    if (!s_read_settings (message, &record.settings, &stops, &core->words))
+    if (!s_read_settings (message, &record.settings, &stops, &core->words)
+        || core_refuse_settings (core, &record.settings))
         effects_refuse (out, "invalid", core->words.text)->brief = true;
     else if (!group_note_valid (message->text) || !group_note_valid (message->name))
         effects_refuse (out, "invalid", GROUP_NOTE_LIMITS);
@@ -108,7 +109,7 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         const record_settings_t before = row_group (core, found)->settings;
         const history_note_t note = {.groups = message->group,
                                      .by = permission_who (out->asker, message->name)};
-        apply_now (core, &record);
+        apply_now (core, &record.head);
         history_settings (core, now, &note, found ? &before : NULL, &record.settings,
                           message->text);
         row_group (core, record.group)->full.at = 0;
@@ -164,16 +165,16 @@ s_on_describe (core_t *core, int64_t now, stint_message_t message, effects_t *ou
 {
     if (s_refuse_description (core, &message, out))
         return;
-    record_t record = {.kind = RECORD_DESCRIPTION, .name = message.name};
-    record.payload = message.text;
+    record_description_t record = RECORD (DESCRIPTION, .dead_letters = message.name);
+    record.text = message.text;
     message.text.size = message.name.size = 0;  //  They are not the note of a pause
-    journal_begin (core->journal, record.payload.size + DESCRIBE_BYTES);
+    journal_begin (core->journal, record.text.size + DESCRIBE_BYTES);
     record.group = s_set_group (core, now, &message, out);
     if (!record.group)
         return;
-    record.fence = record.payload.size > 0 ? core_fence (core, ++core->attempts) : 0;
-    apply_now (core, &record);
-    effects_accept (out)->id = record.fence;
+    record.version = record.text.size > 0 ? core_fence (core, ++core->attempts) : 0;
+    apply_now (core, &record.head);
+    effects_accept (out)->id = record.version;
 }
 
 //  Returns true when a group cannot be deleted: a batch of the group contains tasks of
@@ -197,8 +198,8 @@ s_remove_batches (core_t *core, uint32_t group)
 {
     const batch_siblings_t *batches = &row_group (core, group)->batches;
     while (batches->head) {
-        apply_now (core, &(record_t){.kind = RECORD_BATCH_GONE,
-                                     .batch = row_batch (core, batches->head)->id});
+        apply_now (core,
+                   &RECORD (BATCH_GONE, .batch = row_batch (core, batches->head)->id).head);
     }
 }
 
@@ -216,7 +217,7 @@ s_remove_empty (core_t *core, uint32_t slot, uint64_t after, effects_t *out)
         return;
     }
     s_remove_batches (core, slot);
-    apply_now (core, &(record_t){.kind = RECORD_GROUP_GONE, .group = slot});
+    apply_now (core, &RECORD (GROUP_GONE, .group = slot).head);
     effects_accept (out);
 }
 
@@ -306,7 +307,7 @@ s_sweep_list (core_t *core, int64_t now, group_t *group, task_list_t *list, uint
             task_list_rotate (list, tasks, task);
             continue;
         }
-        apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = tasks [task].id});
+        apply_now (core, &RECORD (DROPPED, .id = tasks [task].id).head);
         group->forgotten += many;
         core->totals.forgotten += many;
         drops++;
@@ -348,8 +349,7 @@ core_sweep (core_t *core, int64_t now)
         if (!slot || producer->at + CORE_PRODUCER_IDLE_MS > now
             || core->started_at + CORE_PRODUCER_IDLE_MS > now)
             continue;
-        apply_now (core,
-                   &(record_t){.kind = RECORD_PRODUCER_GONE, .producer = producer->id});
+        apply_now (core, &RECORD (PRODUCER_GONE, .producer = producer->id).head);
     }
     return more;
 }
@@ -363,6 +363,6 @@ core_group (core_t *core, stint_bytes_t name)
     if (!room_for_group (core, core->swept_at, 0))
         return 0;
     slot = groups_next (&core->groups);
-    apply_now (core, &(record_t){.kind = RECORD_GROUP, .group = slot, .name = name});
+    apply_now (core, &RECORD (GROUP, .group = slot, .name = name).head);
     return slot;
 }

@@ -120,7 +120,7 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
                + dependency_retry (core, out->asker, now, slot, choice->group,
                                    choice->batch);
     if (command == STP_DROP) {
-        apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = task->id});
+        apply_now (core, &RECORD (DROPPED, .id = task->id).head);
         core->disk.dropped = true;
     }
     else

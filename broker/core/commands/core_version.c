@@ -18,22 +18,6 @@ s_is_lease (const stint_message_t *message)
            || (message->command == STP_LOCK && word_is (message->operation, "lease"));
 }
 
-//  Returns the newest kind of record that a command may write. All versions know the kinds
-//  of the commands that are not named here.
-
-static record_kind_t
-s_newest (const stint_message_t *message)
-{
-    if (message->command == STP_GROUP && word_is (message->operation, "describe"))
-        return RECORD_DESCRIPTION;
-    return message->command == STP_SCHEDULE ? RECORD_TIMETABLE_RUN
-           : message->command == STP_STEP   ? RECORD_WAITING
-           : message->command == STP_MARK   ? RECORD_PERIOD
-           : s_is_lease (message)           ? RECORD_LEASE
-           : message->command == STP_LOCK   ? RECORD_LOCK_VALUE
-                                            : RECORD_GROUP;
-}
-
 static const char *
 s_too_old (core_t *core, const char *what)
 {
@@ -66,10 +50,38 @@ core_refuse_follow (core_t *core)
                                                 : s_too_old (core, "unique_then follow");
 }
 
+const char *
+core_refuse_settings (core_t *core, record_settings_t *settings)
+{
+    const char *refusal = NULL;
+    for (size_t index = 0; index < RECORD_SETTINGS; index++) {
+        record_group_t one = RECORD (GROUP);
+        one.settings.list [index] = settings->list [index];
+        if (core_may_write (core, record_needs (&one.head)))
+            continue;
+        settings->list [index] = 0;
+        refusal = s_too_old (core, record_setting_table [index].name);
+    }
+    return refusal;
+}
+
+bool
+core_refuse_record (core_t *core, const record_t *record, effects_t *out)
+{
+    if (core_may_write (core, RECORD_NEWEST)
+        || core_may_write (core, record_needs (record)))
+        return false;
+    effects_refuse (out, "invalid", s_too_old (core, "an option of this task"))->brief =
+        true;
+    return true;
+}
+
 bool
 core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
 {
-    if (core_may_write (core, s_newest (message)))
+    stp_command_t command = s_is_lease (message) ? STP_LEASE : message->command;
+    if (core_may_write (core, RECORD_NEWEST)
+        || core_may_write (core, record_command_needs (command, message->operation)))
         return false;
     const char *text = s_too_old (core, "this command");
     //  Programs of tasks and consumers wait for the upgrade: they must not fail for that

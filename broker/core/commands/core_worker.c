@@ -154,9 +154,8 @@ s_become_worker (core_t *core, uint32_t slot, const stint_message_t *message)
     word_copy (session->name, sizeof session->name, message->name);
 
     if (!roster_find (&core->roster, message->worker)) {
-        apply_now (core, &(record_t){.kind = RECORD_WORKER,
-                                     .id = message->worker,
-                                     .name = message->name});
+        apply_now (core,
+                   &RECORD (WORKER, .id = message->worker, .name = message->name).head);
         history_worker (core, session->heard_at, EVENT_CAME, slot);
     }
     roster_entry_t *entry =

@@ -5,53 +5,55 @@
 #include "broker/core/apply/apply_body.h"
 
 const char *
-apply_history_check (const record_t *record)
+apply_mark_check (const record_mark_t *record)
+{
+    return marks_valid (record) ? NULL : "it has an impossible mark";
+}
+
+const char *
+apply_period_check (const record_period_t *record)
 {
     period_sums_t sums;
-    if (record->kind == RECORD_EVENT)
-        return events_check (record);
-    if (record->kind == RECORD_MARK)
-        return marks_valid (record) ? NULL : "it has an impossible mark";
-    return record->state < PERIOD_SCALES && period_unpack (&sums, record->payload)
+    return record->scale < PERIOD_SCALES && period_unpack (&sums, record->counts)
                ? NULL
                : "it has impossible counts of a period";
 }
 
-//  Notes where a record lies. Its texts count as live bytes, because all of them together
-//  may be more than the garbage that a small store is allowed.
+//  Notes where a record lies. The `size` of its texts counts as live, because all of them
+//  together may be more than the garbage that a small store is allowed.
 
 static void
-s_keep (core_t *core, journal_place_t *kept, const record_t *record)
+s_keep (core_t *core, journal_place_t *kept, const record_t *record, size_t size)
 {
-    size_t size =
-        record->name.size + record->by.size + record->payload.size + record->result.size;
     apply_drop_record (core, kept);
     *kept = (journal_place_t){record->block, 0, (uint32_t) size};
     journal_hold (core->journal, *kept);
 }
 
 const char *
-apply_event (core_t *core, const record_t *record)
+apply_event (core_t *core, const record_event_t *record)
 {
     events_t *events = &core->history.events;
     event_t *pool = events->rows.pool;
     if (!core->limits.events)
         return NULL;
-    uint32_t replaced = events_find (events, record->further);
+    uint32_t replaced = events_find (events, record->replaces);
     if (replaced) {
         apply_drop_record (core, &pool [replaced].kept);
         events_remove (events, replaced);
     }
-    if (events->rows.count == events->rows.capacity && !events_find (events, record->id))
+    if (events->rows.count == events->rows.capacity
+        && !events_find (events, record->number))
         return "it has more events than a broker keeps";
     uint32_t slot = events_set (events, record);
-    s_keep (core, &pool [slot].kept, record);
+    s_keep (core, &pool [slot].kept, &record->head,
+            record->groups.size + record->name.size + record->by.size + record->text.size);
     event_kept_renew (&events->kept, pool, slot);
     return NULL;
 }
 
 const char *
-apply_mark (core_t *core, const record_t *record)
+apply_mark (core_t *core, const record_mark_t *record)
 {
     marks_t *marks = &core->history.marks;
     mark_t *pool = marks->rows.pool;
@@ -62,33 +64,34 @@ apply_mark (core_t *core, const record_t *record)
     }
     if (record->until == 0 || !core->limits.events)
         return NULL;
-    if (!slot && marks->counts [record->state] == marks->rows.capacity / MARK_KINDS)
+    if (!slot && marks->counts [record->kind] == marks->rows.capacity / MARK_KINDS)
         return "it has more marks than a broker keeps";
     slot = marks_set (marks, record);
-    s_keep (core, &pool [slot].kept, record);
+    s_keep (core, &pool [slot].kept, &record->head,
+            record->group.size + record->alert.size + record->by.size + record->text.size);
     mark_kept_renew (&marks->kept, pool, slot);
     return NULL;
 }
 
-//  Replaces the period in a slot of its ring. A record with `until` has taken the counts of
-//  the open period, and begins the next one.
+//  Replaces the period in a slot of its ring. A record with `next_at` has taken the counts
+//  of the open period, and begins the next one.
 
 const char *
-apply_period (core_t *core, const record_t *record)
+apply_period (core_t *core, const record_period_t *record)
 {
     periods_t *periods = &core->history.periods;
     if (!core->limits.events)
         return NULL;
-    uint32_t slot = periods_slot ((uint32_t) record->state, record->at);
+    uint32_t slot = periods_slot ((uint32_t) record->scale, record->at);
     period_t *period = &periods->rows.pool [slot];
     period->at = record->at;
-    period->scale = (uint32_t) record->state;
+    period->scale = (uint32_t) record->scale;
     period->packed.size = 0;
-    stint_write_raw (&period->packed, record->payload);
-    s_keep (core, &period->kept, record);
+    stint_write_raw (&period->packed, record->counts);
+    s_keep (core, &period->kept, &record->head, record->counts.size);
     period_kept_renew (&periods->kept, periods->rows.pool, slot);
-    if (record->until)
-        periods_open (periods, &core->groups, record->until);
+    if (record->next_at)
+        periods_open (periods, &core->groups, record->next_at);
     return NULL;
 }
 

@@ -6,11 +6,14 @@
 
 #include "broker/core/apply/apply_table.h"
 
-//  Returns an error message for such a record that the broker never writes, or null.
-const char *apply_history_check (const record_t *record);
+//  Return an error message for a record that the broker never writes, or null.
+const char *apply_mark_check (const record_mark_t *record);
+const char *apply_period_check (const record_period_t *record);
 
 //  Apply the records. They have no effect on a core without a history.
-apply_fn apply_event, apply_mark, apply_period;
+const char *apply_event (core_t *core, const record_event_t *record);
+const char *apply_mark (core_t *core, const record_mark_t *record);
+const char *apply_period (core_t *core, const record_period_t *record);
 
 //  Returns the time of the wall clock at a time of the core, as far as the journal knows
 //  the clocks: a recovery gets the same result as the broker that wrote the journal.

@@ -28,46 +28,46 @@ static const int64_t s_lasts_ms [MARK_KINDS] = {
 //  Reads the field `f`. Returns false when it has something else than a mark has.
 
 static bool
-s_read_fields (const stint_message_t *message, record_t *record)
+s_read_fields (const stint_message_t *message, record_mark_t *record)
 {
     stint_reader_t reader = stint_reader_of (message->fields);
     uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
     for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         if (word_is (name, "kind"))
-            record->state = word_place (stint_read_bytes (&reader), MARK_WORDS);
+            record->kind = word_place (stint_read_bytes (&reader), MARK_WORDS);
         else if (word_is (name, "alert"))
-            record->name = stint_read_bytes (&reader);
+            record->alert = stint_read_bytes (&reader);
         else if (word_is (name, "from"))
-            record->at = (int64_t) stint_read_number (&reader);
+            record->from = (int64_t) stint_read_number (&reader);
         else if (word_is (name, "until"))
             record->until = (int64_t) stint_read_number (&reader);
         else
             return false;
     }
-    return !reader.bad && record->at >= 0 && record->until >= 0;
+    return !reader.bad && record->from >= 0 && record->until >= 0;
 }
 
 //  Reads the mark of a message. Returns null, or an error message.
 
 static const char *
-s_read (const stint_message_t *message, uint64_t operation, record_t *record)
+s_read (const stint_message_t *message, uint64_t operation, record_mark_t *record)
 {
-    record->state = MARK_KINDS;
-    record->payload = message->group;
-    record->result = message->text;
+    record->kind = MARK_KINDS;
+    record->group = message->group;
+    record->text = message->text;
     if (operation > S_ENDED || message->operation.size == 0)
         return "o is \"set\", \"remove\", \"began\" or \"ended\"";
     if (!s_read_fields (message, record))
         return "f of MARK has the texts kind and alert, and the times from and until";
     if (operation >= S_BEGAN)
-        record->state = MARK_ALERT;
-    else if (record->state >= MARK_ALERT)
+        record->kind = MARK_ALERT;
+    else if (record->kind >= MARK_ALERT)
         return "the kind of a mark is \"seen\", \"note\" or \"maintenance\"";
     if (!marks_valid (record))
         return "the text of a mark has at most 256 bytes, its alert 128 and its user 64, "
                "of UTF-8 without control characters";
-    if (record->name.size == 0 && (record->state == MARK_SEEN || operation >= S_BEGAN))
+    if (record->alert.size == 0 && (record->kind == MARK_SEEN || operation >= S_BEGAN))
         return "the key of the alert is missing";
     return NULL;
 }
@@ -75,13 +75,14 @@ s_read (const stint_message_t *message, uint64_t operation, record_t *record)
 //  Sets the times that a mark does not have. Returns null, or an error message.
 
 static const char *
-s_set_times (record_t *record, int64_t wall)
+s_set_times (record_mark_t *record, int64_t wall)
 {
-    if (record->at > wall + STINT_YEAR_MS || record->until > wall + STINT_YEAR_MS)
+    if (record->from > wall + STINT_YEAR_MS || record->until > wall + STINT_YEAR_MS)
         return "a mark ends within a year; its times are milliseconds since 1970";
-    record->at = record->at ? record->at : wall;
-    record->until = record->until ? record->until : record->at + s_lasts_ms [record->state];
-    if (record->until <= record->at || record->until <= wall)
+    record->from = record->from ? record->from : wall;
+    record->until =
+        record->until ? record->until : record->from + s_lasts_ms [record->kind];
+    if (record->until <= record->from || record->until <= wall)
         return "a mark ends after its beginning, and in the future";
     return NULL;
 }
@@ -91,11 +92,11 @@ s_set_times (record_t *record, int64_t wall)
 static void
 s_remove (core_t *core, int64_t now, uint32_t slot, stint_bytes_t by)
 {
-    record_t record = {.kind = RECORD_MARK};
+    record_mark_t record = RECORD (MARK);
     marks_describe (&core->history.marks, slot, &record);
     record.until = 0;
     history_mark (core, now, &record, by);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
 }
 
 //  Returns true when another mark of this kind fits, once those are gone that have ended.
@@ -114,17 +115,17 @@ s_has_room (core_t *core, int64_t now, uint64_t kind)
 //  message.
 
 static const char *
-s_set (core_t *core, int64_t now, uint32_t slot, const record_t *mark)
+s_set (core_t *core, int64_t now, uint32_t slot, const record_mark_t *mark)
 {
-    record_t record = *mark;
+    record_mark_t record = *mark;
     const char *fault = s_set_times (&record, history_wall (core, now));
     if (fault)
         return fault;
-    if (!slot && !s_has_room (core, now, record.state))
+    if (!slot && !s_has_room (core, now, record.kind))
         return "the broker has as many marks of this kind as it keeps; remove some";
     //  The written record has its texts in the journal, where the next one may move them
-    const record_t told = record;
-    apply_now (core, &record);
+    const record_mark_t told = record;
+    apply_now (core, &record.head);
     history_mark (core, now, &told, told.by);
     return NULL;
 }
@@ -134,8 +135,7 @@ core_on_mark (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 {
     const marks_t *marks = &core->history.marks;
     uint64_t operation = word_place (message->operation, "set|remove|began|ended");
-    record_t record = {.kind = RECORD_MARK,
-                       .by = permission_who (out->asker, message->name)};
+    record_mark_t record = RECORD (MARK, .by = permission_who (out->asker, message->name));
     const char *fault = s_read (message, operation, &record);
     uint32_t slot = fault ? 0 : marks_find (marks, &record);
     bool holds = slot && marks->rows.pool [slot].until > history_wall (core, now);

@@ -45,42 +45,42 @@ events_find (const events_t *self, uint64_t number)
 }
 
 const char *
-events_check (const record_t *record)
+events_check (const record_event_t *record)
 {
-    if (record->state >= EVENT_KIND_COUNT || record->further == record->id)
+    if (record->kind >= EVENT_KIND_COUNT || record->replaces == record->number)
         return "it has an impossible event";
-    if (record->payload.size > EVENT_GROUPS_MAX || record->name.size > STINT_GROUP_MAX
-        || record->by.size > STINT_GROUP_MAX || !group_note_valid (record->payload)
+    if (record->groups.size > EVENT_GROUPS_MAX || record->name.size > STINT_GROUP_MAX
+        || record->by.size > STINT_GROUP_MAX || !group_note_valid (record->groups)
         || !group_note_valid (record->name) || !group_note_valid (record->by)
-        || !group_note_valid (record->result))
+        || !group_note_valid (record->text))
         return "it has an event with a text that is not valid";
     return NULL;
 }
 
 uint32_t
-events_set (events_t *self, const record_t *record)
+events_set (events_t *self, const record_event_t *record)
 {
-    uint32_t slot = events_find (self, record->id);
+    uint32_t slot = events_find (self, record->number);
     if (!slot) {
-        uint32_t place = events_below (self, record->id);
+        uint32_t place = events_below (self, record->number);
         memmove (&self->order [place + 1], &self->order [place],
                  (self->rows.count - place) * sizeof *self->order);
         slot = self->order [place] = event_pool_add (&self->rows);
     }
     event_t *event = &self->rows.pool [slot];
-    event->number = record->id;
-    event->series = record->sequence;
-    event->kind = (event_kind_t) record->state;
+    event->number = record->number;
+    event->series = record->series;
+    event->kind = (event_kind_t) record->kind;
     event->at = record->at;
-    event->stored = (event_sum_t){record->pushed, record->lost, record->until};
+    event->stored = (event_sum_t){record->count, record->lost, record->last};
     if (event->sum.count <= event->stored.count)
         event->sum = event->stored;
-    event->worker = record->producer;
+    event->worker = record->worker;
     event->task = record->task;
-    word_copy (event->groups, sizeof event->groups, record->payload);
+    word_copy (event->groups, sizeof event->groups, record->groups);
     word_copy (event->name, sizeof event->name, record->name);
     word_copy (event->by, sizeof event->by, record->by);
-    word_copy (event->text, sizeof event->text, record->result);
+    word_copy (event->text, sizeof event->text, record->text);
     return slot;
 }
 
@@ -95,22 +95,22 @@ events_remove (events_t *self, uint32_t slot)
 }
 
 void
-events_describe (const events_t *self, uint32_t slot, record_t *record)
+events_describe (const events_t *self, uint32_t slot, record_event_t *record)
 {
     const event_t *event = &self->rows.pool [slot];
-    record->id = event->number;
-    record->sequence = event->series;
-    record->state = event->kind;
+    record->number = event->number;
+    record->series = event->series;
+    record->kind = event->kind;
     record->at = event->at;
-    record->until = event->stored.last;
-    record->pushed = event->stored.count;
+    record->last = event->stored.last;
+    record->count = event->stored.count;
     record->lost = event->stored.lost;
-    record->producer = event->worker;
+    record->worker = event->worker;
     record->task = event->task;
-    record->payload = stint_bytes_of (event->groups);
+    record->groups = stint_bytes_of (event->groups);
     record->name = stint_bytes_of (event->name);
     record->by = stint_bytes_of (event->by);
-    record->result = stint_bytes_of (event->text);
+    record->text = stint_bytes_of (event->text);
 }
 
 const event_t *

@@ -68,15 +68,15 @@ uint32_t events_below (const events_t *self, uint64_t number);
 uint32_t events_find (const events_t *self, uint64_t number);
 
 //  Returns an error message when a record cannot be an event, otherwise null.
-const char *events_check (const record_t *record);
+const char *events_check (const record_event_t *record);
 
 //  Adds or changes the event of a valid record; the table must have room. Returns its slot.
-uint32_t events_set (events_t *self, const record_t *record);
+uint32_t events_set (events_t *self, const record_event_t *record);
 
 void events_remove (events_t *self, uint32_t slot);
 
 //  Writes an event with its stored repetitions into a record, which borrows the texts.
-void events_describe (const events_t *self, uint32_t slot, record_t *record);
+void events_describe (const events_t *self, uint32_t slot, record_event_t *record);
 
 //  Returns the event that is missed least: of the kind with the most events, the oldest
 //  event of the series with the most. The table must not be empty.

@@ -45,17 +45,17 @@ typedef struct {
 } marks_t;
 
 //  Returns the slot of the mark that a record names, or 0.
-uint32_t marks_find (const marks_t *self, const record_t *record);
+uint32_t marks_find (const marks_t *self, const record_mark_t *record);
 
 //  Returns true when the kind and the texts of a record are those of a mark.
-bool marks_valid (const record_t *record);
+bool marks_valid (const record_mark_t *record);
 
 //  Adds or changes the mark of a valid record; the table must have room. Returns its slot.
-uint32_t marks_set (marks_t *self, const record_t *record);
+uint32_t marks_set (marks_t *self, const record_mark_t *record);
 
 void marks_remove (marks_t *self, uint32_t slot);
 
 //  Writes a mark into a record, which borrows its texts.
-void marks_describe (const marks_t *self, uint32_t slot, record_t *record);
+void marks_describe (const marks_t *self, uint32_t slot, record_mark_t *record);
 
 #endif

@@ -192,10 +192,10 @@ period_unpack (period_sums_t *sums, stint_bytes_t packed)
 }
 
 void
-periods_describe (const periods_t *self, uint32_t slot, record_t *record)
+periods_describe (const periods_t *self, uint32_t slot, record_period_t *record)
 {
     const period_t *period = &self->rows.pool [slot];
-    record->state = period->scale;
+    record->scale = period->scale;
     record->at = period->at;
-    record->payload = stint_writer_bytes (&period->packed);
+    record->counts = stint_writer_bytes (&period->packed);
 }

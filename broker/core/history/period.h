@@ -103,6 +103,6 @@ void period_pack (const period_sums_t *sums, stint_writer_t *out);
 bool period_unpack (period_sums_t *sums, stint_bytes_t packed);
 
 //  Writes a period into a record, which borrows its bytes.
-void periods_describe (const periods_t *self, uint32_t slot, record_t *record);
+void periods_describe (const periods_t *self, uint32_t slot, record_period_t *record);
 
 #endif

@@ -59,7 +59,7 @@ history_share (const core_t *core, uint32_t most)
 static bool
 s_may_write (const core_t *core)
 {
-    return core->limits.events && (core->records == 0 || core->records >= RECORD_PERIOD)
+    return core->limits.events && core_may_write (core, RECORD_PERIOD)
            && !core->history.stopped && !disk_is_low (core);
 }
 
@@ -157,21 +157,21 @@ history_note (core_t *core, int64_t now, const history_note_t *note, const char 
     uint64_t last = count > 0 ? events_at (events, count - 1)->number : 0;
     if (last == INT64_MAX)  //  A journal of another program has used up the numbers
         return;
-    record_t record = {.kind = RECORD_EVENT, .state = note->kind, .pushed = 1};
-    record.id = (uint64_t) now > last ? (uint64_t) now : last + 1;
+    record_event_t record = RECORD (EVENT, .kind = note->kind, .count = 1);
+    record.number = (uint64_t) now > last ? (uint64_t) now : last + 1;
     if (count >= history_share (core, events->rows.capacity))
-        record.further = events_commonest (events)->number;
-    record.sequence = s_series (note);
-    record.at = record.until = history_wall (core, now);
+        record.replaces = events_commonest (events)->number;
+    record.series = s_series (note);
+    record.at = record.last = history_wall (core, now);
     record.lost = note->lost;
-    record.producer = note->worker;
+    record.worker = note->worker;
     record.task = note->task;
     uint8_t name [STINT_GROUP_MAX], by [STINT_GROUP_MAX], words [GROUP_REASON_MAX];
-    record.payload = note->groups;
+    record.groups = note->groups;
     record.name = s_clean (note->name, name, sizeof name);
     record.by = s_clean (note->by, by, sizeof by);
-    record.result = s_clean (stint_bytes_of (text), words, sizeof words);
-    apply_now (core, &record);
+    record.text = s_clean (stint_bytes_of (text), words, sizeof words);
+    apply_now (core, &record.head);
 }
 
 void
@@ -185,12 +185,12 @@ history_write (core_t *core)
         const event_t *event = events_at (events, place);
         if (event->sum.count == event->stored.count)
             continue;
-        record_t record = {.kind = RECORD_EVENT};
+        record_event_t record = RECORD (EVENT);
         events_describe (events, events->order [place], &record);
-        record.pushed = event->sum.count;
+        record.count = event->sum.count;
         record.lost = event->sum.lost;
-        record.until = event->sum.last;
-        apply_now (core, &record);
+        record.last = event->sum.last;
+        apply_now (core, &record.head);
     }
 }
 
@@ -205,31 +205,32 @@ history_sweep (core_t *core, int64_t now)
         int64_t until = marks->rows.pool [slot].until;
         if (until == 0 || until > history_wall (core, now))
             continue;
-        record_t record = {.kind = RECORD_MARK};
+        record_mark_t record = RECORD (MARK);
         marks_describe (marks, slot, &record);
         record.until = 0;
-        apply_now (core, &record);
+        apply_now (core, &record.head);
     }
 }
 
 //  Fills the record that adds the open period to the period of a scale.
 
 static void
-s_sum_period (const core_t *core, uint32_t scale, stint_writer_t *packed, record_t *record)
+s_sum_period (const core_t *core, uint32_t scale, stint_writer_t *packed,
+              record_period_t *record)
 {
     const periods_t *periods = &core->history.periods;
     const period_t *period = &periods->rows.pool [periods_slot (scale, periods->open)];
     uint64_t store = core->limits.store_max;
     uint64_t most =
         store && store < STORE_WHOLE ? PERIOD_GROUPS * store / STORE_WHOLE : PERIOD_GROUPS;
-    *record = (record_t){.kind = RECORD_PERIOD, .state = scale};
+    *record = RECORD (PERIOD, .scale = scale);
     record->at = periods->open - periods->open % period_scales [scale].span_ms;
     period_sums_t sums;
     period_unpack (&sums, period->at == record->at ? stint_writer_bytes (&period->packed)
                                                    : (stint_bytes_t){NULL, 0});
     periods_sum (periods, &core->groups, (uint32_t) most, &sums);
     period_pack (&sums, packed);
-    record->payload = stint_writer_bytes (packed);
+    record->counts = stint_writer_bytes (packed);
 }
 
 //  Closes the open period. Each record begins the next period, so that a crash between
@@ -246,12 +247,12 @@ s_close_period (core_t *core, int64_t at)
         return;
     }
     stint_writer_t packed [PERIOD_SCALES] = {{NULL, 0, 0}};
-    record_t records [PERIOD_SCALES];
+    record_period_t records [PERIOD_SCALES];
     for (uint32_t scale = 0; scale < PERIOD_SCALES; scale++)
         s_sum_period (core, scale, &packed [scale], &records [scale]);
     for (uint32_t scale = 0; scale < PERIOD_SCALES; scale++) {
-        records [scale].until = at > 0 ? at : 1;
-        apply_now (core, &records [scale]);
+        records [scale].next_at = at > 0 ? at : 1;
+        apply_now (core, &records [scale].head);
         stint_writer_clear (&packed [scale]);
     }
 }

@@ -224,13 +224,13 @@ history_orphan (core_t *core, int64_t now, uint32_t slot)
 //  series, so that errors which all differ do not cost an event each.
 
 void
-history_dead (core_t *core, int64_t now, const record_t *record, uint32_t session,
+history_dead (core_t *core, int64_t now, const record_failed_t *record, uint32_t session,
               stint_bytes_t failure)
 {
     const session_t *own = row_session (core, session);
     char line [STINT_REASON_MAX + 1];
     char reason [REASON_MAX + 1];
-    failure.size = record->result.size;
+    failure.size = record->error.size;
     stint_reason_line (failure, line);
     reason_fold (line, reason);
     history_note_t note = {EVENT_DEAD,
@@ -417,47 +417,47 @@ history_order (core_t *core, const right_t *asker, int64_t now,
 }
 
 static void
-s_add_alert (stint_words_t *words, const record_t *mark, int64_t wall)
+s_add_alert (stint_words_t *words, const record_mark_t *mark, int64_t wall)
 {
     stint_words_add (words, mark->until ? "alert" : "alert ended");
-    if (!mark->until && wall > mark->at) {
+    if (!mark->until && wall > mark->from) {
         stint_words_add (words, " after ");
-        stint_words_span (words, (uint64_t) (wall - mark->at));
+        stint_words_span (words, (uint64_t) (wall - mark->from));
     }
-    s_add_after (words, ": ", mark->result.size > 0 ? mark->result : mark->name);
+    s_add_after (words, ": ", mark->text.size > 0 ? mark->text : mark->alert);
 }
 
 static void
-s_add_mark (stint_words_t *words, const record_t *mark, int64_t wall)
+s_add_mark (stint_words_t *words, const record_mark_t *mark, int64_t wall)
 {
     static const char *const texts [] = {"an alert was seen", "a note was written",
                                          "maintenance was announced"};
     if (!mark->until) {
-        s_add_after (words, "the mark \"", word_at (MARK_WORDS, mark->state));
+        s_add_after (words, "the mark \"", word_at (MARK_WORDS, mark->kind));
         stint_words_add (words, "\" was removed");
     }
     else
-        stint_words_add (words, texts [mark->state]);
-    if (mark->until && mark->state != MARK_NOTE) {
+        stint_words_add (words, texts [mark->kind]);
+    if (mark->until && mark->kind != MARK_NOTE) {
         stint_words_add (words, ", for ");
-        stint_words_span (words, (uint64_t) (mark->until - mark->at));
+        stint_words_span (words, (uint64_t) (mark->until - mark->from));
     }
-    if (mark->until && mark->at >= wall + 1000) {
+    if (mark->until && mark->from >= wall + 1000) {
         stint_words_add (words, ", to begin in ");
-        stint_words_span (words, (uint64_t) (mark->at - wall));
+        stint_words_span (words, (uint64_t) (mark->from - wall));
     }
-    s_add_after (words, ": ", mark->name);
-    s_add_after (words, ": ", mark->result);
+    s_add_after (words, ": ", mark->alert);
+    s_add_after (words, ": ", mark->text);
 }
 
 void
-history_mark (core_t *core, int64_t now, const record_t *mark, stint_bytes_t by)
+history_mark (core_t *core, int64_t now, const record_mark_t *mark, stint_bytes_t by)
 {
-    history_note_t note = {EVENT_MARK, mark->payload, .by = by};
+    history_note_t note = {EVENT_MARK, mark->group, .by = by};
     stint_words_t words = {.size = 0};
-    if (mark->state == MARK_ALERT) {
-        note = (history_note_t){mark->until ? EVENT_BEGAN : EVENT_ENDED, mark->payload,
-                                .cause = mark->name};
+    if (mark->kind == MARK_ALERT) {
+        note = (history_note_t){mark->until ? EVENT_BEGAN : EVENT_ENDED, mark->group,
+                                .cause = mark->alert};
         s_add_alert (&words, mark, history_wall (core, now));
     }
     else

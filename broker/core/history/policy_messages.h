@@ -38,8 +38,8 @@ void history_missing (core_t *core, int64_t now, uint64_t worker);
 void history_orphan (core_t *core, int64_t now, uint32_t slot);
 
 //  A task has become dead. `session` ran its last attempt, or is 0.
-void history_dead (core_t *core, int64_t now, const record_t *record, uint32_t session,
-                   stint_bytes_t failure);
+void history_dead (core_t *core, int64_t now, const record_failed_t *record,
+                   uint32_t session, stint_bytes_t failure);
 
 //  The settings of a group have changed, or the defaults if the name is empty. `before` is
 //  null for a new group. `why` is the reason for a pause.
@@ -55,6 +55,6 @@ void history_order (core_t *core, const right_t *asker, int64_t now,
                     const stint_message_t *message);
 
 //  A mark was set, or removed if `until` is 0. For an alert, that is its beginning or end.
-void history_mark (core_t *core, int64_t now, const record_t *mark, stint_bytes_t by);
+void history_mark (core_t *core, int64_t now, const record_mark_t *mark, stint_bytes_t by);
 
 #endif

@@ -2,11 +2,14 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  A record stores what was decided, not why: a delay is stored as a point in time, a
-//  random choice as its result. Each record is a msgpack array that begins with its kind.
-//  Missing elements at its end are read as zero, so that new versions can add some.
+//  random choice as its result. Each record is a msgpack array of its kind and the fields
+//  in record_table.h. Missing elements at its end are read as zero. Two elements may come
+//  before the kind:
 //
-//  The records of the history must not keep an older version from opening a store. So they
-//  are written as further elements of a RECORD_DROPPED of a task that never exists.
+//  - RECORD_DROPPED and a task that never exists. They wrap a record, such as those of the
+//    history, that must not keep an older version from opening the store.
+//  - 0 and a version after RECORD_LENIENT, if the record has a field, option or setting of
+//    that version. No kind is 0, so no older version can overlook it.
 //
 //  A record about a task or other item that does not exist has no effect: the full item may
 //  follow in a KEPT record, because the block of its push was copied forward and trimmed.
@@ -19,12 +22,11 @@
 
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
 
 #include "broker/core/journal/after.h"
 #include "broker/core/journal/journal.h"
-#include "broker/core/journal/record_kind.h"
 #include "broker/core/journal/record_settings.h"
+#include "broker/core/journal/record_table.h"
 #include "broker/core/journal/terms.h"
 #include "common/proto/stint_wire.h"
 
@@ -73,7 +75,8 @@ typedef enum {
     RECORD_MISSED_WAYS
 } record_missed_t;
 
-//  The progress of a schedule, in the order of the journal.
+//  The progress of a schedule, in the order of the journal. This list has no version gate,
+//  so new values become fields of the records.
 
 #define RECORD_SCHEDULE 9
 
@@ -99,91 +102,76 @@ typedef union {
 #define RECORD_APART 64   //  Least bytes of a payload that is worth a RECORD_BODY
 #define RECORD_NO_TASK INT64_MAX  //  A number that no task ever has
 #define RECORD_STARTS 16          //  Most attempts that one record begins
+#define RECORD_FIELDS_MAX 1024    //  Most bytes of a record without its payload
 
-//  One record. The table of layouts in record.c shows which members each kind uses.
+//  The payload of one task, which may be in a RECORD_BODY before the record.
+
+typedef struct {
+    stint_bytes_t bytes;  //  The payload, unless it is `apart`
+    bool apart;           //  The payload is in a RECORD_BODY
+    stint_reader_t item;  //  Its stored form, for record_next
+} record_payload_t;
+
+typedef record_push_t record_pushes_t [RECORD_RECENT];
+typedef uint64_t record_others_t [RECORD_STARTS];
+
+//  The kinds: RECORD_GROUP and so on.
+
+#define RECORD_NO_ROW(...)
+#define RECORD_KIND(NAME, number, ...) RECORD_##NAME = number,
+
+typedef enum {
+    RECORD_TABLE (RECORD_KIND, RECORD_KIND, , , )
+} record_kind_t;
+
+//  The version of this broker, which is that of the last row: the others count 0 times.
+#define RECORD_LAST(version, ...) *0 + version
+#define RECORD_NEWEST (0 RECORD_VERSIONS (RECORD_LAST))
+
+//  The first member of every record, `head`. Functions for all kinds take its address.
+
 typedef struct {
     record_kind_t kind;
-    uint64_t id;       //  Number of a task, of the first task, of a worker or client
-    uint64_t fence;    //  Fence of the (first) attempt; token of a lock; life of a CLOCK;
-                       //  version of a description
-    uint64_t further;  //  Further tasks in a row; RECORD_CLOSED: doubted_id of state.h;
-                       //  RECORD_STEP: number of the message that the step has taken
-    uint64_t other_count;  //  RECORD_STARTED: number of entries in `others`
-    uint64_t producer;     //  Number of the producer that pushed; ticket of a lease
-    uint64_t sequence;     //  Sequence number of the first task of a push; RECORD_STEP:
-                           //  member `use` of steps/state.h
-    uint64_t batch;        //  Number of the batch; 0: none
-    uint64_t group;        //  Number of the group
-    uint64_t number;     //  Place in the batch, and the payload's checksum from bit 32 on;
-                         //  of a push: the first place, and 1 for checksums; of a token:
-                         //  the checksum of its request
-    uint64_t position;   //  Place among the ended tasks of the batch, or the cursor;
-                         //  RECORD_STEP: checksum of the payloads of children;
-                         //  RECORD_KEPT_TASK of an unfinished task: 1 when it has
-                         //  failures, but its last attempt is none of them
-    uint64_t state;      //  A stint_state_t; of a batch: its flags; of a step: its kind
-    uint64_t attempts;   //  Attempts begun
-    uint64_t failures;   //  Attempts that count as failures of the task
-    uint64_t lost;       //  Attempts that were lost with their worker
-    uint64_t blame;      //  Suspicion that the task kills workers: see quarantine.h
-    uint64_t pushed;     //  Tasks pushed to a batch or group
-    uint64_t done;       //  Tasks that succeeded
-    uint64_t dead;       //  Tasks that are dead
-    uint64_t cancelled;  //  Tasks that were cancelled
-    uint64_t again;      //  Ended tasks that were retried
-    uint64_t level;      //  Level of the group's token bucket: see rate.h
-    uint64_t key_level;  //  Level of the key's token bucket
-    uint64_t most;       //  Most holders of a lock
-    uint64_t delay;      //  Milliseconds that a lost holder keeps its place; of a lease
-    uint64_t task;       //  Task that a lock is held for, 0: none
-    uint64_t attempt;    //  Fence of that task's attempt
-    uint64_t keep;       //  Milliseconds from the end of a task to `until`
-    int64_t at;          //  When the change happened
-    int64_t until;       //  End of a delay; opening of a batch; when `level` was measured
-    stint_bytes_t name;  //  Name of a group, batch, worker, schedule, lock; unique key
-    int64_t stopped;     //  When a batch was paused; 0: it is not paused
-    stint_bytes_t payload;  //  Payload; value of a lock; reason for a batch's pause;
-                            //  description of a group
-    stint_bytes_t result;   //  Result or last failure; reason for a group's pause; labels
-                            //  of a batch; line of a schedule
-    stint_bytes_t after;    //  Dependencies of a task: see after.h
-    stint_bytes_t owner;    //  Key that opened a batch, pushed a task or reserved a key;
-                            //  empty: none
-    stint_bytes_t unique;   //  RECORD_DONE: unique key of the task; empty: none
-    stint_bytes_t recap;    //  What a done task has done: see steps/recap.h; empty: none
-    stint_reader_t items;   //  RECORD_PUSHED: payloads, or [payload, delay, terms, after]
-    bool apart;             //  Each payload is in its own RECORD_BODY, and nil here
-    uint32_t item_count;    //  Number of items; 0: a unique key led to an existing task
-    uint64_t recent_count;  //  Number of entries in `recent`
-    record_settings_t settings;  //  Settings of a group
-    stint_bytes_t by;    //  User or client that made the change; RECORD_RATE: the key;
-                         //  RECORD_STEP: awaited message, or unique key of a message
-    stint_bytes_t past;  //  Failed attempts of a task: see task_past.h
-    stint_bytes_t meta;  //  Metadata of a task, or of a push's tasks without their own
-    stint_bytes_t zone;  //  Time zone of a schedule, as it was set
-    stint_bytes_t rule;  //  Meaning of a zone's name: see stint_zone.h
-    record_schedule_t schedule;            //  Progress of a schedule
-    record_push_t recent [RECORD_RECENT];  //  Last pushes of a producer
-    uint64_t others [RECORD_STARTS];       //  RECORD_STARTED: numbers of further tasks
-    terms_t terms;         //  Terms of a task, or of a push's tasks without their own
-    after_ask_t ask;       //  Dependencies of all tasks of a push
-    record_task_t *tasks;  //  Tasks of a push to be written, item_count of them; or null
-    stint_bytes_t list;    //  Tasks of a push as bytes, if the journal has the same bytes
-    const char *fault;     //  Error message when a task of the push is invalid
-    stint_bytes_t whole;   //  All bytes of a record that was written or read
-    uint64_t block;        //  Number of the block in which a record that is applied lies
+    stint_bytes_t whole;         //  All bytes of a record that was written or read
+    uint64_t block;              //  Number of the block in which an applied record lies
     const uint8_t *block_start;  //  First byte of that block
 } record_t;
 
-#define RECORD_FIELDS_MAX 1024  //  Most bytes of a record without its payload
+//  The structs: record_group_t and so on. Their bytes are borrowed.
 
-//  Clears the members of a record about a task, but not those that only other kinds use.
-static inline void
-record_clear (record_t *self, record_kind_t kind)
-{
-    memset (self, 0, offsetof (record_t, recent_count));
-    self->kind = kind;
-}
+#define RECORD_TYPE(ENCODING, type, ...) typedef type record_as_##ENCODING;
+#define RECORD_STRUCT(NAME, number, name, gate, meaning, ...)                              \
+    typedef struct record_##NAME {                                                         \
+        record_t head;                                                                     \
+        __VA_ARGS__                                                                        \
+    } record_##name##_t;
+#define RECORD_FIELD(name, ENCODING, ...) record_as_##ENCODING name;
+#define RECORD_NAMES(...) __VA_ARGS__
+#define RECORD_EITHER(name, others, ENCODING, ...)                                         \
+    union {                                                                                \
+        record_as_##ENCODING name, RECORD_NAMES others;                                    \
+    };
+#define RECORD_MEMBER(type, name, ...) type name;
+
+RECORD_ENCODINGS (RECORD_TYPE)
+RECORD_TABLE (RECORD_STRUCT, RECORD_NO_ROW, RECORD_FIELD, RECORD_EITHER, RECORD_MEMBER)
+
+//  Room for a record of any kind. `head.kind` selects the member: `group` and so on.
+
+#define RECORD_ANY(NAME, number, name, ...) record_##name##_t name;
+
+typedef union {
+    record_t head;
+    RECORD_TABLE (RECORD_ANY, RECORD_NO_ROW, , , )
+} record_any_t;
+
+//  RECORD (DROPPED, .id = 7) is a record_dropped_t whose other fields are zero.
+#define RECORD(...) RECORD_OF (__VA_ARGS__, )
+#define RECORD_OF(NAME, ...)                                                               \
+    ((struct record_##NAME){.head.kind = RECORD_##NAME, __VA_ARGS__})
+
+//  Returns the whole record for its head, which must be of this kind or of its variant.
+#define RECORD_AS(NAME, head) ((const struct record_##NAME *) (head))
 
 //  Returns the location in the journal of some bytes of a record that is applied.
 static inline journal_place_t
@@ -200,10 +188,60 @@ void record_write (record_t *self, journal_t *journal);
 //  record and those that follow it together.
 void record_reserve (const record_t *self, journal_t *journal, size_t more);
 
-//  Reads the next record of a block. Returns 1, 0 at the end, -1 for a malformed record.
-int record_read (record_t *self, stint_reader_t *reader);
+//  Reads the next record of a block. Returns 1, 0 at the end, -1 for a malformed record,
+//  and RECORD_TOO_NEW for one that only a later version can read.
+#define RECORD_TOO_NEW (-2)
+int record_read (record_any_t *self, stint_reader_t *reader);
 
-//  Returns false when a record about a task, batch or other item does not name it.
-bool record_has_subject (const record_t *self);
+//  Returns an error message when a field has a value that its row does not allow, or null.
+const char *record_check (const record_t *self);
+
+//  Returns the name of a kind of records, or "?" when it is unknown.
+const char *record_name (record_kind_t kind);
+
+//  Returns the version that a broker needs for a record, if that is after RECORD_LENIENT;
+//  otherwise 0.
+uint64_t record_needs (const record_t *self);
+
+//  Return the first version that knows all options or settings that are set.
+uint64_t record_terms_version (const terms_t *terms);
+uint64_t record_settings_version (const record_settings_t *settings);
+
+//  Returns the version that a broker needs for the kinds whose gate refuses a command, or
+//  0.
+uint64_t record_command_needs (stp_command_t command, stint_bytes_t operation);
+
+//  ---------------------------------------------------------------------------------
+//  The rows of the table at run time
+
+#define RECORD_ENCODING(ENCODING, ...) RECORD_IS_##ENCODING,
+
+typedef enum {
+    RECORD_ENCODINGS (RECORD_ENCODING)
+} record_encoding_t;
+
+typedef enum {
+    RECORD_ALWAYS,
+    RECORD_SUBJECT,
+    RECORD_IF_SET,
+    RECORD_ONLY_IN
+} record_rule_t;
+
+typedef struct {
+    const char *name;            //  Null after the last field
+    uint32_t offset;             //  Of the member in its struct
+    record_encoding_t encoding;  //  Type and stored form
+    record_rule_t rule;          //  When it is stored
+    uint32_t since;              //  Version that added it; 0: that of its kind
+} record_field_t;
+
+//  Returns the fields of a kind in their stored order, or null when it is unknown.
+const record_field_t *record_fields (uint64_t kind);
+
+//  Like record_write, but always by these fields, and never by a hand-tuned writer.
+void record_write_fields (record_t *self, const record_field_t *fields, journal_t *journal);
+
+//  Clears the fields of a record that a broker of this version would refuse.
+void record_clear_newer (record_t *self, const record_field_t *fields, uint64_t version);
 
 #endif

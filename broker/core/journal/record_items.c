@@ -32,7 +32,7 @@ s_pass_alike (stint_reader_t *reader, bool keys)
 //  would inherit.
 
 bool
-record_copy_tasks (record_t *self, const stint_message_t *message)
+record_copy_tasks (record_pushed_t *self, const stint_message_t *message)
 {
     stint_reader_t reader = message->list;
     bool keys = !terms_any (&self->terms);
@@ -68,7 +68,8 @@ s_split_steps (record_task_t *task, stint_bytes_t terms)
 //  error message.
 
 static const char *
-s_parse (const record_t *self, const stint_item_t *item, bool keyed, record_task_t *task)
+s_parse (const record_pushed_t *self, const stint_item_t *item, bool keyed,
+         record_task_t *task)
 {
     task->body = item->body;
     task->delay = item->delay;
@@ -111,7 +112,8 @@ s_parse (const record_t *self, const stint_item_t *item, bool keyed, record_task
 }
 
 bool
-record_parse_tasks (record_t *self, const stint_message_t *message, record_task_t *tasks)
+record_parse_tasks (record_pushed_t *self, const stint_message_t *message,
+                    record_task_t *tasks)
 {
     stint_message_t copy = *message;
     stint_item_t item;
@@ -133,7 +135,7 @@ record_parse_tasks (record_t *self, const stint_message_t *message, record_task_
 }
 
 bool
-record_is_apart (const record_t *self, const record_task_t *task)
+record_is_apart (const record_pushed_t *self, const record_task_t *task)
 {
     return task->meta.size > 0 || (self->apart && task->body.size >= RECORD_APART);
 }
@@ -142,7 +144,7 @@ record_is_apart (const record_t *self, const record_task_t *task)
 //  dependencies. Empty elements at the end of the array are left out.
 
 static void
-s_write_task (stint_writer_t *out, const record_t *self, const record_task_t *task)
+s_write_task (stint_writer_t *out, const record_pushed_t *self, const record_task_t *task)
 {
     if (task->own)
         stint_write_array (out, task->after.size > 0 ? 4 : 3);
@@ -160,33 +162,23 @@ s_write_task (stint_writer_t *out, const record_t *self, const record_task_t *ta
 }
 
 void
-record_items_write (record_t *self, stint_writer_t *out)
+record_items_write (record_pushed_t *self, stint_writer_t *out)
 {
-    size_t where;
-    if (self->kind == RECORD_PUSHED && self->item_count > 0) {
-        where = stint_write_array_open (out);
-        for (uint32_t index = 0; self->tasks && index < self->item_count; index++)
-            s_write_task (out, self, &self->tasks [index]);
-        stint_write_raw (out, self->list);
-        stint_write_array_close (out, where, self->item_count);
-        where += 5;
+    if (self->item_count == 0) {
+        stint_write_array (out, 0);
+        return;
     }
-    else {
-        //  Writes the tasks of a push. A run of a schedule has one task. A push that found
-        //  its task by a unique key has none
-        self->item_count = self->kind != RECORD_PUSHED;
-        stint_write_array (out, self->item_count);
-        where = out->size;
-        if (self->item_count > 0 && self->apart)
-            stint_write_nil (out);
-        else if (self->item_count > 0)
-            stint_write_bytes (out, self->payload);
-    }
-    self->items = (stint_reader_t){out->data + where, out->data + out->size, false};
+    size_t where = stint_write_array_open (out);
+    size_t first = out->size;
+    for (uint32_t index = 0; self->tasks && index < self->item_count; index++)
+        s_write_task (out, self, &self->tasks [index]);
+    stint_write_raw (out, self->list);
+    stint_write_array_close (out, where, self->item_count);
+    self->items = (stint_reader_t){out->data + first, out->data + out->size, false};
 }
 
 size_t
-record_items_bound (const record_t *self)
+record_items_bound (const record_pushed_t *self)
 {
     size_t size = self->list.size;
     for (uint32_t index = 0; self->tasks && index < self->item_count; index++) {
@@ -210,12 +202,10 @@ s_read_payload (stint_reader_t *reader, record_item_t *item)
 }
 
 bool
-record_next (record_t *self, record_item_t *item)
+record_next (stint_reader_t *reader, record_item_t *item)
 {
-    stint_reader_t *reader = &self->items;
-    if (self->item_count == 0)
+    if (reader->at == reader->end)
         return false;
-    self->item_count--;
     item->delay = 0;
     item->own = false;
     item->after = (stint_bytes_t){NULL, 0};

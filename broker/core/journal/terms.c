@@ -30,6 +30,12 @@ s_asked (const terms_t *self)
     return 0 TERMS_ROWS (NUMBER_BIT, TEXT_BIT, NUMBER_BIT);
 }
 
+uint64_t
+terms_bits (const terms_t *self)
+{
+    return s_asked (self);
+}
+
 static uint32_t
 s_count (uint64_t asked)
 {

@@ -3,10 +3,10 @@
 //
 //  In messages, the terms of a task (its options, such as key and priority) are a map of
 //  names. In the journal, the terms of a task are an array: first a number with a bit for
-//  each term that is set, then the values of these terms. New terms can be added later. For
-//  a task without terms, the array is empty. Many tasks have a key and no other terms; in
-//  this case the key is written without a map or array. Zero and empty always mean that a
-//  term is not set.
+//  each term that is set, then the values of these terms. A new term needs a new version.
+//  For a task without terms, the array is empty. Many tasks have a key and no other terms;
+//  in this case the key is written without a map or array. Zero and empty always mean that
+//  a term is not set.
 
 #ifndef BROKER_TERMS_H
 #define BROKER_TERMS_H
@@ -51,6 +51,9 @@ typedef struct {
     bool steps;  //  The map also has the size of imported steps: see record_task_t
     bool token;  //  The map also has the token of a push: see token.h
 } terms_t;
+
+//  Returns a number with the bit of each term that is set.
+uint64_t terms_bits (const terms_t *self);
 
 //  terms_more returns true when any term but the key is set, terms_any when any term is
 //  set.

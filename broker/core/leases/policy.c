@@ -59,11 +59,11 @@ void
 take_renew (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms)
 {
     const task_t *task = row_task (core, slot);
-    record_t record;
+    record_lease_t record;
     leases_describe (&core->leases, task, &record);
-    record.delay = lease_ms > 0 ? lease_ms : record.delay;
-    record.until = s_until (core, task, task->until, now, record.delay);
-    apply_now (core, &record);
+    record.lease_ms = lease_ms > 0 ? lease_ms : record.lease_ms;
+    record.until = s_until (core, task, task->until, now, record.lease_ms);
+    apply_now (core, &record.head);
 }
 
 //  A retry resets the failures, so the attempts before it cannot be resumed. The journal
@@ -80,13 +80,12 @@ take_resume (core_t *core, int64_t now, uint32_t slot, uint64_t lease_ms,
         || groups_order (groups, task) || lease_time_limit (groups, task) > 0
         || !s_has_turn (core, now, slot))
         return false;
-    record_t record = {
-        .kind = RECORD_LEASE, .id = task->id, .fence = task->fence, .at = now};
+    record_lease_t record = RECORD (LEASE, .id = task->id, .fence = task->fence, .at = now);
     record.until = now + (int64_t) lease_ms;
-    record.delay = lease_ms;
-    record.state = LEASE_AT_ONCE;
+    record.lease_ms = lease_ms;
+    record.flags = LEASE_AT_ONCE;
     record.name = name;
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     return true;
 }
 
@@ -109,11 +108,11 @@ s_give (core_t *core, int64_t now, uint32_t slot, s_answer_t *answer, effects_t 
 {
     const take_t *take = answer->take;
     const task_t *task = row_task (core, slot);
-    record_t record = {.kind = RECORD_LEASE};
+    record_lease_t record = RECORD (LEASE);
     record.until = s_until (core, task, now, now, take->lease_ms);
-    record.delay = take->lease_ms;
-    record.producer = take->ticket ? take->ticket + answer->count : 0;
-    record.state = take->flags & LEASE_DURABLE;
+    record.lease_ms = take->lease_ms;
+    record.ticket = take->ticket ? take->ticket + answer->count : 0;
+    record.flags = take->flags & LEASE_DURABLE;
     record.name = stint_bytes_of (take->name);
     lease_start_timed (core, now, slot, &record);
     s_tell (core, slot, answer, out);

@@ -45,7 +45,7 @@ leases_find_ticket (const leases_t *self, uint64_t ticket)
 }
 
 void
-leases_put (leases_t *self, const record_t *record)
+leases_put (leases_t *self, const record_lease_t *record)
 {
     timed_t *pool = self->timed.pool;
     uint32_t slot = timed_pool_find (&self->timed, record->id);
@@ -53,14 +53,14 @@ leases_put (leases_t *self, const record_t *record)
         timed_untils_remove (&self->timed_untils, pool, slot);
     else
         slot = timed_pool_add (&self->timed, record->id);
-    if (record->producer && !pool [slot].ticket
-        && !leases_find_ticket (self, record->producer)) {
-        pool [slot].ticket = record->producer;
+    if (record->ticket && !pool [slot].ticket
+        && !leases_find_ticket (self, record->ticket)) {
+        pool [slot].ticket = record->ticket;
         timed_tickets_put (&self->tickets, pool, slot);
     }
     pool [slot].until = record->until;
-    pool [slot].lease_ms = record->delay;
-    pool [slot].flags = record->state & LEASE_DURABLE;
+    pool [slot].lease_ms = record->lease_ms;
+    pool [slot].flags = record->flags & LEASE_DURABLE;
     word_copy (pool [slot].name, sizeof pool [slot].name, record->name);
     timed_untils_push (&self->timed_untils, pool, slot);
 }
@@ -77,17 +77,17 @@ leases_remove (leases_t *self, uint64_t id)
 }
 
 void
-leases_describe (const leases_t *self, const task_t *task, record_t *record)
+leases_describe (const leases_t *self, const task_t *task, record_lease_t *record)
 {
     const timed_t *lease = leases_find (self, task->id);
-    *record = (record_t){.kind = RECORD_LEASE, .id = task->id, .fence = task->fence};
+    *record = RECORD (LEASE, .id = task->id, .fence = task->fence);
     if (!lease)
         return;
     record->at = task->until;
     record->until = lease->until;
-    record->delay = lease->lease_ms;
-    record->state = lease->flags;
-    record->producer = lease->ticket;
+    record->lease_ms = lease->lease_ms;
+    record->flags = lease->flags;
+    record->ticket = lease->ticket;
     record->name = stint_bytes_of (lease->name);
 }
 

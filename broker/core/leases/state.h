@@ -92,13 +92,13 @@ leases_first (const leases_t *self)
 }
 
 //  Creates or changes a timed lease from its record.
-void leases_put (leases_t *self, const record_t *record);
+void leases_put (leases_t *self, const record_lease_t *record);
 
 //  Deletes a timed lease that exists.
 void leases_remove (leases_t *self, uint64_t id);
 
 //  Writes the record for a task with the flag `timed`, which borrows the name of its lease.
-void leases_describe (const leases_t *self, const task_t *task, record_t *record);
+void leases_describe (const leases_t *self, const task_t *task, record_lease_t *record);
 
 //  Returns the slot of the waiting take with a request number of a session, or 0.
 uint32_t takes_find (const leases_t *self, uint32_t session, uint64_t request);

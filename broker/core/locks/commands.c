@@ -16,10 +16,10 @@ static const char s_stale [] = "the lock is not held under this token any more";
 //  field is invalid.
 
 static const char *
-s_read (const stint_message_t *message, record_t *record)
+s_read (const stint_message_t *message, record_lock_t *record, stint_bytes_t *value)
 {
     record->name = message->name;
-    record->id = message->worker;
+    record->client = message->worker;
     record->most = message->count > 0 ? message->count : 1;
     stint_reader_t reader = stint_reader_of (message->fields);
     uint32_t pairs = message->fields.size > 0 ? stint_read_map (&reader) : 0;
@@ -30,7 +30,7 @@ s_read (const stint_message_t *message, record_t *record)
         else if (word_is (name, "by"))
             record->by = stint_read_bytes (&reader);
         else if (word_is (name, "value"))
-            record->payload = stint_read_bytes (&reader);
+            *value = stint_read_bytes (&reader);
         else if (word_is (name, "task"))
             record->task = stint_read_number (&reader);
         else if (word_is (name, "fence"))
@@ -38,7 +38,7 @@ s_read (const stint_message_t *message, record_t *record)
         else
             return "f of a lock has delay, by, value, task and fence, and nothing else";
     }
-    if (record->payload.size > STINT_LOCK_VALUE_MAX)
+    if (value->size > STINT_LOCK_VALUE_MAX)
         return "the value of a lock has at most 4096 bytes: put the name of a file there";
     if (reader.bad || record->by.size > STINT_GROUP_MAX || !group_note_valid (record->by))
         return "the name of a lock holder has at most 64 bytes of UTF-8 without control "
@@ -81,14 +81,14 @@ s_key_name (const right_t *asker)
 //  Makes a record that of a timed holder. Returns null, or an error message.
 
 static const char *
-s_read_lease (const stint_message_t *message, const right_t *asker, record_t *record)
+s_read_lease (const stint_message_t *message, const right_t *asker, record_lock_t *record)
 {
     if (record->delay || record->task)
         return "a lock with a lease has neither a delay nor a task";
     if (message->delay == 0 || message->delay > STINT_LOCK_DELAY_MAX)
         return "the lease of a lock lasts from a millisecond to an hour";
-    record->state = LOCK_TIMED;
-    record->delay = message->delay;
+    record->timed = LOCK_TIMED;
+    record->lease_ms = message->delay;
     record->owner = stint_bytes_of (s_key_name (asker));
     return NULL;
 }
@@ -111,8 +111,9 @@ s_seat (core_t *core, uint32_t slot, effects_t *out)
 static void
 s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
 {
-    record_t record = {.kind = RECORD_LOCK, .at = now};
-    const char *fault = s_read (message, &record);
+    record_lock_t record = RECORD (LOCK, .at = now);
+    stint_bytes_t unused = {NULL, 0};
+    const char *fault = s_read (message, &record, &unused);
     bool timed = word_is (message->operation, "lease");
     if (!fault && timed)
         fault = s_read_lease (message, out->asker, &record);
@@ -182,8 +183,9 @@ static void
 s_put (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
        effects_t *out)
 {
-    record_t record = {.kind = RECORD_LOCK_VALUE, .at = now, .fence = message->id};
-    const char *fault = s_read (message, &record);
+    record_lock_value_t record = RECORD (LOCK_VALUE, .at = now, .token = message->id);
+    record.name = message->name;
+    const char *fault = s_read (message, &RECORD (LOCK), &record.value);
     uint32_t slot =
         lock && message->id ? locks_holder (&core->locks, lock, message->id) : 0;
     if (fault)
@@ -191,7 +193,7 @@ s_put (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
     else if (!slot || row_locker (core, slot)->until)
         effects_refuse (out, "stale", s_stale);
     else {
-        apply_now (core, &record);
+        apply_now (core, &record.head);
         effects_accept (out);
     }
 }

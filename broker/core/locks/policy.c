@@ -9,16 +9,17 @@
 #define RUN_MAX 256  //  Most holders checked in one run
 
 static void
-s_remove (core_t *core, uint32_t slot, uint64_t state)
+s_remove (core_t *core, uint32_t slot, uint64_t released)
 {
-    record_t record = {.kind = RECORD_LOCK_GONE};
-    if (!row_locker (core, slot)->token) {
+    const locker_t *locker = row_locker (core, slot);
+    if (!locker->token) {
         locks_drop (&core->locks, slot);
         return;
     }
-    locks_describe (&core->locks, slot, &record);
-    record.state = state;
-    apply_now (core, &record);
+    record_lock_gone_t record =
+        RECORD (LOCK_GONE, .token = locker->token, .released = released);
+    record.name = stint_bytes_of (core->locks.locks.pool [locker->lock].name);
+    apply_now (core, &record.head);
 }
 
 void
@@ -58,9 +59,9 @@ grant_tell (core_t *core, uint32_t slot, uint32_t session, uint64_t request, eff
 void
 grant_renew (core_t *core, uint32_t slot)
 {
-    record_t record = {.kind = RECORD_LOCK};
+    record_lock_t record = RECORD (LOCK);
     locks_describe (&core->locks, slot, &record);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     locks_renew (&core->locks, slot);
 }
 
@@ -125,10 +126,10 @@ s_lose (core_t *core, int64_t now, uint32_t slot)
         grant_free (core, slot);
         return;
     }
-    record_t record = {.kind = RECORD_LOCK};
+    record_lock_t record = RECORD (LOCK);
     locks_describe (&core->locks, slot, &record);
     record.until = now + (int64_t) locker->delay;
-    apply_now (core, &record);
+    apply_now (core, &record.head);
 }
 
 bool
@@ -206,11 +207,11 @@ s_give (core_t *core, int64_t now, uint32_t lock, effects_t *out)
     uint32_t slot = core->locks.locks.pool [lock].waiters.head;
     uint32_t session = row_locker (core, slot)->session;
     uint64_t request = row_locker (core, slot)->request;
-    record_t record = {.kind = RECORD_LOCK};
+    record_lock_t record = RECORD (LOCK);
     locks_describe (&core->locks, slot, &record);
     record.at = now;
-    record.fence = core_fence (core, ++core->attempts);
-    apply_now (core, &record);
+    record.token = core_fence (core, ++core->attempts);
+    apply_now (core, &record.head);
     grant_tell (core, slot, session, request, out);
 }
 

@@ -85,11 +85,11 @@ s_settle (locks_t *self, uint32_t slot)
 }
 
 static uint32_t
-s_make_lock (locks_t *self, const record_t *record)
+s_make_lock (locks_t *self, stint_bytes_t name)
 {
-    uint32_t slot = lock_pool_add (&self->locks, word_key (self->salt, 0, record->name));
+    uint32_t slot = lock_pool_add (&self->locks, word_key (self->salt, 0, name));
     lock_t *lock = &self->locks.pool [slot];
-    word_copy (lock->name, sizeof lock->name, record->name);
+    word_copy (lock->name, sizeof lock->name, name);
     return slot;
 }
 
@@ -97,23 +97,23 @@ s_make_lock (locks_t *self, const record_t *record)
 //  necessary. The caller puts the entry on a list of the lock.
 
 static uint32_t
-s_make_locker (locks_t *self, const record_t *record)
+s_make_locker (locks_t *self, const record_lock_t *record)
 {
     uint32_t lock = locks_find (self, record->name);
     if (!lock)
-        lock = s_make_lock (self, record);
+        lock = s_make_lock (self, record->name);
     lock_t *row = &self->locks.pool [lock];
     if (row->holders.count + row->waiters.count == 0)
         row->most = (uint32_t) record->most;
     uint32_t slot = locker_pool_add (&self->lockers);
     locker_t *pool = self->lockers.pool;
-    pool [slot].key = s_locker_key (self, lock, record->id);
+    pool [slot].key = s_locker_key (self, lock, record->client);
     locker_index_put (&self->locker_index, pool, slot);
-    pool [slot].owner = record->id;
+    pool [slot].owner = record->client;
     pool [slot].lock = lock;
     pool [slot].delay = record->delay;
     word_copy (pool [slot].by, sizeof pool [slot].by, record->by);
-    pool [slot].timed = record->state == LOCK_TIMED;
+    pool [slot].timed = record->timed == LOCK_TIMED;
     word_copy (pool [slot].taker, sizeof pool [slot].taker, record->owner);
     locker_own_append (&self->sessions [0], pool, slot);
     pool [slot].task = record->task;
@@ -124,7 +124,7 @@ s_make_locker (locks_t *self, const record_t *record)
 }
 
 uint32_t
-locks_ask (locks_t *self, const record_t *record)
+locks_ask (locks_t *self, const record_lock_t *record)
 {
     uint32_t slot = s_make_locker (self, record);
     locker_t *locker = &self->lockers.pool [slot];
@@ -214,13 +214,13 @@ s_part (locks_t *self, uint32_t slot)
 }
 
 uint32_t
-locks_hold (locks_t *self, const record_t *record)
+locks_hold (locks_t *self, const record_lock_t *record)
 {
     locker_t *pool = self->lockers.pool;
     uint32_t lock = locks_find (self, record->name);
-    uint32_t slot = lock ? locks_holder (self, lock, record->fence) : 0;
+    uint32_t slot = lock ? locks_holder (self, lock, record->token) : 0;
     if (!slot) {
-        slot = lock && !record->until ? locks_locker (self, lock, record->id) : 0;
+        slot = lock && !record->until ? locks_locker (self, lock, record->client) : 0;
         if (slot)
             locker_list_remove (&self->locks.pool [lock].waiters, pool, slot);
         else
@@ -229,10 +229,10 @@ locks_hold (locks_t *self, const record_t *record)
         locker_list_append (&self->locks.pool [lock].holders, pool, slot);
         if (pool [slot].timed)
             locks_renew (self, slot);
-        pool [slot].token = record->fence;
+        pool [slot].token = record->token;
         pool [slot].at = record->at;
     }
-    if (pool [slot].timed && record->state != LOCK_TIMED)
+    if (pool [slot].timed && record->timed != LOCK_TIMED)
         s_forget_lease (self, slot);
     if (record->until && !pool [slot].until) {
         s_part (self, slot);
@@ -283,18 +283,18 @@ locks_was_released (const locks_t *self, uint64_t token)
 }
 
 uint32_t
-locks_write (locks_t *self, const record_t *record)
+locks_write (locks_t *self, const record_lock_value_t *record)
 {
     uint32_t slot = locks_find (self, record->name);
     if (!slot)
-        slot = s_make_lock (self, record);
+        slot = s_make_lock (self, record->name);
     lock_t *pool = self->locks.pool;
-    bool any = record->payload.size > 0;
-    pool [slot].writer = any ? record->fence : 0;
+    bool any = record->value.size > 0;
+    pool [slot].writer = any ? record->token : 0;
     pool [slot].written = record->at;
-    pool [slot].value_size = (uint32_t) record->payload.size;
+    pool [slot].value_size = (uint32_t) record->value.size;
     if (any)
-        memmove (pool [slot].value, record->payload.data, record->payload.size);
+        memmove (pool [slot].value, record->value.data, record->value.size);
     else if (lock_kept_linked (pool, slot))
         lock_kept_remove (&self->values, pool, slot);
     s_settle (self, slot);
@@ -302,30 +302,30 @@ locks_write (locks_t *self, const record_t *record)
 }
 
 void
-locks_describe_value (const locks_t *self, uint32_t slot, record_t *record)
+locks_describe_value (const locks_t *self, uint32_t slot, record_lock_value_t *record)
 {
     const lock_t *lock = &self->locks.pool [slot];
     record->name = stint_bytes_of (lock->name);
-    record->fence = lock->writer;
+    record->token = lock->writer;
     record->at = lock->written;
-    record->payload = (stint_bytes_t){lock->value, lock->value_size};
+    record->value = (stint_bytes_t){lock->value, lock->value_size};
 }
 
 void
-locks_describe (const locks_t *self, uint32_t slot, record_t *record)
+locks_describe (const locks_t *self, uint32_t slot, record_lock_t *record)
 {
     const locker_t *locker = &self->lockers.pool [slot];
     const lock_t *lock = &self->locks.pool [locker->lock];
     record->name = stint_bytes_of (lock->name);
     record->most = lock->most;
-    record->id = locker->owner;
-    record->fence = locker->token;
+    record->client = locker->owner;
+    record->token = locker->token;
     record->at = locker->at;
     record->until = locker->until;
     record->delay = locker->delay;
     record->by = stint_bytes_of (locker->by);
     record->task = locker->task;
     record->attempt = locker->attempt;
-    record->state = locker->timed ? LOCK_TIMED : 0;
+    record->timed = locker->timed ? LOCK_TIMED : 0;
     record->owner = stint_bytes_of (locker->taker);
 }

@@ -20,8 +20,8 @@
 #include "common/containers/stint_table.h"
 
 #define LOCK_RELEASES 1024  //  Most recent releases that are remembered
-#define LOCK_TIMED 1        //  `state` in the record of a timed holder
-#define LOCK_RELEASED 1     //  `state` in the record of a timed holder's release
+#define LOCK_TIMED 1        //  `timed` in the record of a timed holder
+#define LOCK_RELEASED 1     //  `released` in the record of such a holder's end
 
 //  The entry of a client that holds a lock or waits for it.
 
@@ -121,15 +121,14 @@ uint32_t locks_find (const locks_t *self, stint_bytes_t name);
 uint32_t locks_locker (const locks_t *self, uint32_t lock, uint64_t owner);
 uint32_t locks_holder (const locks_t *self, uint32_t lock, uint64_t token);
 
-//  Puts a client into the queue for a lock. The record has its name, id, most, at, delay,
-//  by, task, attempt, state and owner. The table must have room for the client. Returns the
-//  slot.
-uint32_t locks_ask (locks_t *self, const record_t *record);
+//  Puts a client into the queue for a lock. The record lacks only its token. The table must
+//  have room for the client. Returns the slot.
+uint32_t locks_ask (locks_t *self, const record_lock_t *record);
 
 //  Applies the full record of a holder: gives a client the lock, or marks a holder as lost.
 //  A new holder leaves the queue of the lock. A lost holder may have reconnected and keeps
 //  its new place in the queue. The table must have room for the holder. Returns the slot.
-uint32_t locks_hold (locks_t *self, const record_t *record);
+uint32_t locks_hold (locks_t *self, const record_lock_t *record);
 
 //  locks_renew stops the lease of a timed holder, until locks_start_lease starts it again
 //  with its whole duration.
@@ -156,15 +155,14 @@ void locks_trust (locks_t *self, uint32_t locker);
 //  has no other entry.
 void locks_drop (locks_t *self, uint32_t locker);
 
-//  Sets the value of a lock from the name, fence, at and payload of a record; an empty
-//  value deletes it. The table must have room for the lock. Returns its slot, or 0 when the
-//  lock was deleted.
-uint32_t locks_write (locks_t *self, const record_t *record);
+//  Sets the value of a lock from a record; an empty value deletes it. The table must have
+//  room for the lock. Returns its slot, or 0 when the lock was deleted.
+uint32_t locks_write (locks_t *self, const record_lock_value_t *record);
 
-//  Writes the value of a lock into a record, without the record's kind. Borrows.
-void locks_describe_value (const locks_t *self, uint32_t lock, record_t *record);
+//  Writes the value of a lock into a record. Borrows.
+void locks_describe_value (const locks_t *self, uint32_t lock, record_lock_value_t *record);
 
-//  Writes the full state of a holder into a record, but not the kind. Borrows texts.
-void locks_describe (const locks_t *self, uint32_t locker, record_t *record);
+//  Writes the full state of a holder into a record. Borrows texts.
+void locks_describe (const locks_t *self, uint32_t locker, record_lock_t *record);
 
 #endif

@@ -56,18 +56,17 @@ s_mark (core_t *core, int64_t now, const task_t *task, uint64_t clean_up)
     stint_words_t name = {.size = 0};
     stint_words_add (&name, STEP_CLEANED_NAME);
     stint_words_number (&name, clean_up);
-    record_t record = {
-        .kind = RECORD_STEP, .id = task->id, .state = STEP_CLEANED, .at = now};
-    record.sequence = clean_up;
+    record_step_t record = RECORD (STEP, .id = task->id, .kind = STEP_CLEANED, .at = now);
+    record.clean_up = clean_up;
     record.number = steps_next (&core->steps, task->id);
     record.name = stint_bytes_of (name.text);
     if (steps_last (&core->steps, task->id) && !clean_up_find (core, task)
         && !steps_find_record (&core->steps, &record)
         && steps_ensure_record (&core->steps, &record)) {
-        apply_now (core, &record);
+        apply_now (core, &record.head);
         //  The clean-up begins only when the mark is durable
         core->depends.waiters.pool [depends_find (&core->depends, clean_up)].gate =
-            record.block;
+            record.head.block;
     }
 }
 

@@ -165,7 +165,7 @@ s_write (const s_list_t *list, stint_writer_t *out)
 }
 
 const char *
-dependency_resolve (dependency_t *self, record_t *record, stint_writer_t *out)
+dependency_resolve (dependency_t *self, record_pushed_t *record, stint_writer_t *out)
 {
     s_list_t list;
     self->waits = 0;
@@ -320,9 +320,9 @@ dependency_batch_ended (core_t *core, uint32_t slot)
     uint64_t key = after_key (batch->id, true);
     if (!batch_complete (batch) || !depends_source (&core->depends, key))
         return;
-    apply_now (core, &(record_t){.kind = RECORD_BATCH_ENDED,
-                                 .batch = batch->id,
-                                 .state = batch_well (batch) ? STINT_DONE : STINT_DEAD});
+    apply_now (core, &RECORD (BATCH_ENDED, .batch = batch->id,
+                              .state = batch_well (batch) ? STINT_DONE : STINT_DEAD)
+                          .head);
 }
 
 bool

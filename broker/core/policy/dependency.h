@@ -26,7 +26,8 @@ typedef struct {
 //  the tasks of that batch can only wait for each other. So a task can wait for a later
 //  task only through a batch, and never for a task that could wait for it. Overwrites
 //  `out` with the dependencies in the format of the journal; the record borrows them.
-const char *dependency_resolve (dependency_t *self, record_t *record, stint_writer_t *out);
+const char *dependency_resolve (dependency_t *self, record_pushed_t *record,
+                                stint_writer_t *out);
 
 //  Writes the dependencies of a task that is retried, and which of them have ended, in the
 //  format of the journal. Writes nothing for a task without dependencies.

@@ -39,10 +39,10 @@ s_target (const core_t *core, uint64_t used, uint64_t by_clock, uint64_t skip, u
 static void
 s_write (core_t *core, const jump_t *jump, uint64_t first_id)
 {
-    record_t record = {.kind = RECORD_JUMP, .fence = jump->fence, .id = first_id};
-    record.number = jump->epoch;
+    record_jump_t record = RECORD (JUMP, .fence = jump->fence, .first_id = first_id);
+    record.epoch = jump->epoch;
     record.at = jump->at;
-    apply_now (core, &record);
+    apply_now (core, &record.head);
 }
 
 void

@@ -8,12 +8,12 @@
 #include "broker/core/policy/jump.h"
 #include "broker/core/policy/own_clock.h"
 
-#define KEEP(kind_of_record, table, list, rows, describe)                                  \
+#define KEEP(NAME, table, list, rows, describe)                                            \
     for (uint32_t slot; (slot = core->table.list.head) != 0                                \
                         && core->table.rows.pool [slot].kept.block <= number;) {           \
-        record_t record = {.kind = kind_of_record};                                        \
+        struct record_##NAME record = RECORD (NAME);                                       \
         describe (&core->table, slot, &record);                                            \
-        apply_now (core, &record);                                                         \
+        apply_now (core, &record.head);                                                    \
     }
 
 void
@@ -47,30 +47,29 @@ s_bytes (const s_keeper_t *self, journal_place_t place)
     return bytes.data ? bytes : self->fetch (place, self->argument);
 }
 
-void
-keep_describe (const core_t *core, uint32_t slot, record_t *record)
+//  Returns the full record of a task, except for its terms and all bytes.
+
+static record_kept_task_t
+s_describe (const core_t *core, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
-    record->id = task->id;
-    record->fence = task->fence;
-    record->group = task->group;
-    record->batch = task->batch ? row_batch (core, task->batch)->id : 0;
-    record->number = task->number | (uint64_t) task->sum << RECORD_SUM_AT;
-    record->at = task->at;
-    record->until = task->until;
-    record->state = task->state;
-    record->attempts = task->attempts;
-    record->failures = task->failures;
-    record->lost = task->lost;
-    record->blame = task->blame;
-    record->position = task_ended (task->state) ? task->holder : 0;
-    record->keep = task_ended (task->state) ? (uint64_t) task->kept_for * TASK_KEPT_MS : 0;
+    record_kept_task_t record = RECORD (KEPT_TASK, KEEP_TASK (core, task));
+    record.until = task->until;
+    record.state = task->state;
+    record.blame = task->blame;
+    if (task_ended (task->state)) {
+        record.position = task->holder;
+        record.keep = (uint64_t) task->kept_for * TASK_KEPT_MS;
+    }
+    else
+        record.not_failed = task->failures > 0 && !retrying_has_failed (core, slot);
+    return record;
 }
 
 //  Borrows the terms of the task.
 
 static void
-s_describe_terms (const core_t *core, uint32_t slot, record_t *record)
+s_describe_terms (const core_t *core, uint32_t slot, record_kept_task_t *record)
 {
     record->terms = groups_terms (&core->groups, row_task (core, slot));
 }
@@ -78,7 +77,7 @@ s_describe_terms (const core_t *core, uint32_t slot, record_t *record)
 //  Adds the dependencies of the task to the buffer, behind its payload and result.
 
 static void
-s_describe_after (s_keeper_t *self, uint32_t waiter, record_t *record)
+s_describe_after (s_keeper_t *self, uint32_t waiter, record_kept_task_t *record)
 {
     if (!waiter)
         return;
@@ -90,7 +89,7 @@ s_describe_after (s_keeper_t *self, uint32_t waiter, record_t *record)
 //  Adds the failed attempts of the task to the buffer.
 
 static void
-s_describe_past (s_keeper_t *self, const task_t *task, record_t *record)
+s_describe_past (s_keeper_t *self, const task_t *task, record_kept_task_t *record)
 {
     size_t before = self->spare.size;
     if (!task->tried)
@@ -113,10 +112,7 @@ s_keep_task (s_keeper_t *self, uint64_t id)
 
     //  Copy payload and result first: to make room for the record, their block may be
     //  sealed and its memory reused
-    record_t record = {.kind = RECORD_KEPT_TASK};
-    keep_describe (core, slot, &record);
-    if (!task_ended (task->state))
-        record.position = task->failures > 0 && !retrying_has_failed (core, slot);
+    record_kept_task_t record = s_describe (core, slot);
     s_describe_terms (core, slot, &record);
     uint32_t waiter = task->waits ? depends_find (&core->depends, id) : 0;
     size_t payload = task->payload.size;
@@ -127,41 +123,28 @@ s_keep_task (s_keeper_t *self, uint64_t id)
                                             + AFTER_SIZE_MAX + TASK_PAST_SIZE);
     stint_write_raw (&self->spare, s_bytes (self, task->payload));
     stint_write_raw (&self->spare, s_bytes (self, task->result));
-    record.payload = (stint_bytes_t){self->spare.data, payload - meta};
-    record.meta = (stint_bytes_t){self->spare.data + payload - meta, meta};
+    record.payload.bytes = (stint_bytes_t){self->spare.data, payload - meta};
+    stint_bytes_t metadata = {self->spare.data + payload - meta, meta};
     record.result = (stint_bytes_t){self->spare.data + payload, task->result.size};
     record.recap = (stint_bytes_t){self->spare.data + self->spare.size, recap.size};
     stint_write_raw (&self->spare, s_bytes (self, recap));
     s_describe_after (self, waiter, &record);
     s_describe_past (self, task, &record);
     if (meta > 0 || payload + record.result.size > journal_whole (core->journal))
-        apply_task_body (core, &record);
-    apply_now (core, &record);
+        apply_task_body (core, id, &record.payload, metadata);
+    apply_now (core, &record.head);
     if (task->timed && task->state != STINT_DONE) {
-        leases_describe (&core->leases, task, &record);
-        apply_now (core, &record);
+        record_lease_t lease;
+        leases_describe (&core->leases, task, &lease);
+        apply_now (core, &lease.head);
     }
-}
-
-//  Returns how many tasks, from the record's number on, have their payload or result from
-//  this record.
-
-static uint64_t
-s_tasks_of (const record_t *record)
-{
-    record_kind_t kind = record->kind;
-    if (kind == RECORD_PUSHED)
-        return record->item_count;
-    return kind == RECORD_DONE || kind == RECORD_FAILED || kind == RECORD_CANCELLED
-           || kind == RECORD_KEPT_TASK || kind == RECORD_TIMETABLE_RUN
-           || kind == RECORD_BODY || kind == RECORD_BODY_META;
 }
 
 //  Writes the record of a step or message again, if it still has its value from this
 //  record. What else has happened with the record is not repeated.
 
 static void
-s_keep_step (const s_keeper_t *self, const record_t *record)
+s_keep_step (const s_keeper_t *self, const record_step_t *record)
 {
     core_t *core = self->core;
     uint32_t slot = steps_find_record (&core->steps, record);
@@ -170,37 +153,82 @@ s_keep_step (const s_keeper_t *self, const record_t *record)
     if (!slot || name.block != self->number
         || self->block.data + name.offset != record->name.data)
         return;
-    record_t copy = *record;
-    copy.state = step->kind;
-    copy.further = 0;
+    record_step_t copy = *record;
+    copy.kind = step->kind;
+    copy.taken = 0;
     if (step->kind == STEP_TAKEN)
-        copy.payload.size = 0;
+        copy.value.size = 0;
     copy.fence = step->fence;
-    copy.sequence = step->use;
-    apply_now (core, &copy);
+    copy.use = step->use;
+    apply_now (core, &copy.head);
 }
 
 //  Writes the description of a group again, if the group still has it from this record.
 
 static void
-s_keep_description (const s_keeper_t *self, record_t record)
+s_keep_description (const s_keeper_t *self, record_description_t record)
 {
     journal_place_t place = row_group (self->core, record.group)->description;
-    if (place.block == self->number
-        && self->block.data + place.offset == record.payload.data)
-        apply_now (self->core, &record);
+    if (place.block == self->number && self->block.data + place.offset == record.text.data)
+        apply_now (self->core, &record.head);
 }
 
 //  Writes the record of a reserved key again, if the key still has this record.
 
 static void
-s_keep_reserved (const s_keeper_t *self, record_t record)
+s_keep_reserved (const s_keeper_t *self, record_t *record, uint64_t group,
+                 stint_bytes_t name)
 {
     const reserved_t *reserved = &self->core->reserved;
-    uint32_t slot = reserved_find (reserved, (uint32_t) record.group, record.name);
+    uint32_t slot = reserved_find (reserved, (uint32_t) group, name);
     journal_place_t place = reserved_place (&reserved->keys.pool [slot]);
-    if (place.block == self->number && self->block.data + place.offset == record.whole.data)
-        apply_now (self->core, &record);
+    if (place.block == self->number
+        && self->block.data + place.offset == record->whole.data)
+        apply_now (self->core, record);
+}
+
+//  Copies what is live of a record.
+
+static void
+s_keep (s_keeper_t *self, record_any_t *record)
+{
+    switch ((int) record->head.kind) {
+        case RECORD_PUSHED:
+            for (uint64_t index = 0; index < record->pushed.item_count; index++)
+                s_keep_task (self, record->pushed.id + index);
+            break;
+        case RECORD_DONE:
+            s_keep_task (self, record->done.id);
+            break;
+        case RECORD_FAILED:
+            s_keep_task (self, record->failed.id);
+            break;
+        case RECORD_CANCELLED:
+            s_keep_task (self, record->cancelled.id);
+            break;
+        case RECORD_KEPT_TASK:
+            s_keep_task (self, record->kept_task.id);
+            break;
+        case RECORD_TIMETABLE_RUN:
+            s_keep_task (self, record->timetable_run.id);
+            break;
+        case RECORD_BODY:
+        case RECORD_BODY_META:
+            s_keep_task (self, record->body.id);
+            break;
+        case RECORD_STEP:
+            s_keep_step (self, &record->step);
+            break;
+        case RECORD_DESCRIPTION:
+            s_keep_description (self, record->description);
+            break;
+        case RECORD_UNIQUE:
+            s_keep_reserved (self, &record->head, record->unique.group,
+                             record->unique.name);
+            break;
+        case RECORD_TOKEN:
+            s_keep_reserved (self, &record->head, record->token.group, record->token.name);
+    }
 }
 
 void
@@ -210,16 +238,7 @@ keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *f
     s_keeper_t self = {core, number, block, fetch, argument, {NULL, 0, 0}};
     stint_reader_t reader = stint_reader_of (
         (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
-    record_t record;
-    while (record_read (&record, &reader) == 1) {
-        if (record.kind == RECORD_STEP)
-            s_keep_step (&self, &record);
-        if (record.kind == RECORD_DESCRIPTION)
-            s_keep_description (&self, record);
-        if (record.kind == RECORD_UNIQUE || record.kind == RECORD_TOKEN)
-            s_keep_reserved (&self, record);
-        for (uint64_t index = 0; index < s_tasks_of (&record); index++)
-            s_keep_task (&self, record.id + index);
-    }
+    for (record_any_t record; record_read (&record, &reader) == 1;)
+        s_keep (&self, &record);
     stint_writer_clear (&self.spare);
 }

@@ -6,25 +6,29 @@
 
 #include "broker/core/state/state_limits.h"
 
-//  Writes the full state of a task into a record, except for its payload and result.
-void keep_describe (const core_t *core, uint32_t task, record_t *record);
+//  Initializes the fields that the full record of a task shares with those of its end.
+#define KEEP_TASK(core, task)                                                              \
+    .id = (task)->id, .fence = (task)->fence, .group = (task)->group,                      \
+    .batch = (task)->batch ? row_batch (core, (task)->batch)->id : 0,                      \
+    .number = (task)->number | (uint64_t) (task)->sum << RECORD_SUM_AT, .at = (task)->at,  \
+    .attempts = (task)->attempts, .failures = (task)->failures, .lost = (task)->lost
 
 //  The tables whose rows have a record each: kind of the record, table, its list of the
 //  rows from the oldest record to the newest, its rows, and the function that fills the
 //  record.
 #define KEEP_TABLES(ROW)                                                                   \
-    ROW (RECORD_GROUP, groups, kept, groups, groups_describe)                              \
-    ROW (RECORD_KEPT_BATCH, batches, kept, batches, batches_describe)                      \
-    ROW (RECORD_KEPT_PRODUCER, producers, kept, producers, producers_describe)             \
-    ROW (RECORD_WORKER, roster, kept, workers, roster_describe)                            \
-    ROW (RECORD_RATE, groups.lanes, kept, buckets, lanes_describe_bucket)                  \
-    ROW (RECORD_TIMETABLE, timetable, kept, rows, timetable_describe)                      \
-    ROW (RECORD_LOCK, locks, kept, lockers, locks_describe)                                \
-    ROW (RECORD_LOCK_VALUE, locks, values, locks, locks_describe_value)                    \
-    ROW (RECORD_ACCESS, access, kept, rows, access_describe)                               \
-    ROW (RECORD_EVENT, history.events, kept, rows, events_describe)                        \
-    ROW (RECORD_MARK, history.marks, kept, rows, marks_describe)                           \
-    ROW (RECORD_PERIOD, history.periods, kept, rows, periods_describe)
+    ROW (GROUP, groups, kept, groups, groups_describe)                                     \
+    ROW (KEPT_BATCH, batches, kept, batches, batches_describe)                             \
+    ROW (KEPT_PRODUCER, producers, kept, producers, producers_describe)                    \
+    ROW (WORKER, roster, kept, workers, roster_describe)                                   \
+    ROW (RATE, groups.lanes, kept, buckets, lanes_describe_bucket)                         \
+    ROW (TIMETABLE, timetable, kept, rows, timetable_describe)                             \
+    ROW (LOCK, locks, kept, lockers, locks_describe)                                       \
+    ROW (LOCK_VALUE, locks, values, locks, locks_describe_value)                           \
+    ROW (ACCESS, access, kept, rows, access_describe)                                      \
+    ROW (EVENT, history.events, kept, rows, events_describe)                               \
+    ROW (MARK, history.marks, kept, rows, marks_describe)                                  \
+    ROW (PERIOD, history.periods, kept, rows, periods_describe)
 
 //  Writes the full records of groups, batches, schedules and other items that are not tasks
 //  again, if their last full record lies in this block or an older one.

@@ -124,7 +124,7 @@ s_tell (const s_sum_t *self, stint_bytes_t text, const s_asked_t *asked)
 //  the limit of a key. Skips an invalid key, which the check of the push refuses later.
 
 static void
-s_add_up (s_sum_t *self, const record_t *record)
+s_add_up (s_sum_t *self, const record_pushed_t *record)
 {
     for (self->size = 2; self->size < 2 * (size_t) record->item_count;)
         self->size *= 2;
@@ -156,7 +156,7 @@ key_limits_exist (const core_t *core, uint32_t group)
 
 bool
 key_limits_refuse (core_t *core, uint32_t group, const stint_message_t *message,
-                   const record_t *record, uint32_t replaced, effects_t *out)
+                   const record_pushed_t *record, uint32_t replaced, effects_t *out)
 {
     s_sum_t sum;
     const task_t *task = row_task (core, replaced);

@@ -23,7 +23,7 @@ bool key_limits_exist (const core_t *core, uint32_t group);
 //  contains the tasks of the push. `replaced` is the slot of the task that the push
 //  replaces, or 0.
 bool key_limits_refuse (core_t *core, uint32_t group, const stint_message_t *message,
-                        const record_t *record, uint32_t replaced, effects_t *out);
+                        const record_pushed_t *record, uint32_t replaced, effects_t *out);
 
 //  Returns true when a key of a group has room for one more task with `bytes` bytes.
 bool key_limits_room (const core_t *core, uint32_t group, stint_bytes_t key,

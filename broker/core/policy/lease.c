@@ -30,7 +30,8 @@
 //  one, otherwise by their numbers.
 
 static void
-s_list_starts (const core_t *core, const uint32_t *tasks, uint32_t count, record_t *record)
+s_list_starts (const core_t *core, const uint32_t *tasks, uint32_t count,
+               record_started_t *record)
 {
     uint32_t index = 1;
     record->id = row_task (core, tasks [0])->id;
@@ -72,21 +73,20 @@ s_count_run (const core_t *core, int64_t now, const task_t *task)
     row_need (core, need)->ended_at = now;
 }
 
-//  Takes the tokens for attempts that are about to begin, counts them, and gives their
-//  record its time and first fence.
+//  Takes the tokens for attempts that are about to begin, and counts them. Returns the
+//  first of their fences.
 
-static inline void
-s_prepare (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
-           record_t *record)
+static inline uint64_t
+s_prepare (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count)
 {
     charge_start (core, now, row_task (core, tasks [0]), count);
-    record->at = now;
-    record->fence = core_fence (core, core->attempts + 1);
+    uint64_t fence = core_fence (core, core->attempts + 1);
     core->attempts += count;
     group_t *group = row_group (core, row_task (core, tasks [0])->group);
     if (group->counts [STINT_RUNNING] == 0)
         demand_begin (&group->demand, now);
     s_count_waits (core, now, tasks, count, group);
+    return fence;
 }
 
 void
@@ -94,10 +94,9 @@ lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
              uint32_t session)
 {
     assert (count > 0 && count <= RECORD_STARTS);
-    record_t record;
-    record_clear (&record, RECORD_STARTED);
+    record_started_t record = RECORD (STARTED, .at = now);
     s_list_starts (core, tasks, count, &record);
-    s_prepare (core, now, tasks, count, &record);
+    record.fence = s_prepare (core, now, tasks, count);
     apply_starts (core, &record, session, tasks);
     group_t *group = row_group (core, row_task (core, tasks [0])->group);
     if (group->waiting.count == 0)
@@ -106,12 +105,13 @@ lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
 }
 
 void
-lease_start_timed (core_t *core, int64_t now, uint32_t task, record_t *record)
+lease_start_timed (core_t *core, int64_t now, uint32_t task, record_lease_t *record)
 {
     record->id = row_task (core, task)->id;
-    s_prepare (core, now, &task, 1, record);
+    record->at = now;
+    record->fence = s_prepare (core, now, &task, 1);
     core->tasks.guess = task;
-    apply_now (core, record);
+    apply_now (core, &record->head);
 }
 
 uint64_t
@@ -140,21 +140,21 @@ lease_tell (const core_t *core, uint32_t slot, uint32_t session, effects_t *out)
     return reply;
 }
 
-//  Fills in the members that the record of each ended task has: the place of the task among
-//  the ended tasks of its batch, and the time when the task is deleted. Room for the record
-//  of the batch's end is needed only if the batch is sealed.
+//  Decides what the record of each ended task has: the time when the task is deleted, and
+//  its place among the ended tasks of its batch. Room for the record of the batch's end,
+//  after the `bytes` of this record, is needed only if the batch is sealed.
 
 static void
-s_ending (core_t *core, int64_t now, const task_t *task, record_t *record)
+s_ending (core_t *core, int64_t now, const task_t *task, size_t bytes, int64_t *until,
+          uint64_t *position)
 {
-    record->until =
-        now + (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
+    *until = now + (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
     if (!task->batch)
         return;
     const batch_t *batch = row_batch (core, task->batch);
-    record->position = batch_places (batch) + 1;
+    *position = batch_places (batch) + 1;
     if (batch->flags & BATCH_SEALED)
-        dependency_reserve (core, record->result.size + record->recap.size);
+        dependency_reserve (core, bytes);
 }
 
 //  Records the end of an attempt or a task, and the end of its batch if the task was the
@@ -198,13 +198,13 @@ s_reserve_unique_key (core_t *core, int64_t now, const task_t *task, uint64_t by
     const terms_t *terms = kinds_terms (&core->groups.kinds, task->kind);
     if (terms->unique_for == 0)
         return;
-    record_t record = {.kind = RECORD_UNIQUE, .id = task->id, .group = task->group};
+    record_unique_t record = RECORD (UNIQUE, .id = task->id, .group = task->group);
     record.name = kinds_unique (&core->groups.kinds, task);
     record.owner = terms->by;
     record.until = now + (int64_t) terms->unique_for;
     //  Room for this record, the end of the task, and perhaps the end of its batch
     journal_begin (core->journal, bytes + RECORD_FIELDS_MAX * 3);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
 }
 
 void
@@ -212,18 +212,16 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result,
             stint_bytes_t recap)
 {
     const task_t *task = row_task (core, slot);
-    record_t record;
     if (task->steps)  //  The record of a success deletes the steps
         children_cancel_all (core, task->id);
     if (task->kind)
         s_reserve_unique_key (core, now, task, result.size + recap.size);
-    record_clear (&record, RECORD_DONE);
-    keep_describe (core, slot, &record);
+    record_done_t record = RECORD (DONE, KEEP_TASK (core, task));
     record.result = result;
     record.owner = kinds_terms (&core->groups.kinds, task->kind)->by;
     record.unique = kinds_unique (&core->groups.kinds, task);
     record.recap = recap;
-    s_ending (core, now, task, &record);
+    s_ending (core, now, task, result.size + recap.size, &record.until, &record.position);
     if (task->holder)
         row_session (core, task->holder)->done++;
     breaker_succeed (&core->sessions, &core->groups, task);
@@ -231,7 +229,7 @@ lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result,
     usual_add (&row_group (core, task->group)->usual, now - task->until);
     s_count_run (core, now, task);
     s_log (core, now, task, TASK_PAST_DONE);
-    s_end (core, now, task, &record);
+    s_end (core, now, task, &record.head);
 }
 
 static int64_t
@@ -291,39 +289,39 @@ s_function_delay (core_t *core, const task_t *task)
 
 //  Returns the record for an attempt that ended without success.
 
-static record_t
+static record_failed_t
 s_failing (const core_t *core, int64_t now, const task_t *task, stint_bytes_t text)
 {
-    record_t record = {
-        .kind = RECORD_FAILED, .id = task->id, .fence = task->fence, .at = now};
+    record_failed_t record =
+        RECORD (FAILED, .id = task->id, .fence = task->fence, .at = now);
     record.group = task->group;
     record.attempts = task->attempts;
     record.failures = task->failures;
     record.lost = task->lost;
     record.batch = task->batch ? row_batch (core, task->batch)->id : 0;
-    record.result = stint_text_head (text, STINT_ERROR_MAX);
+    record.error = stint_text_head (text, STINT_ERROR_MAX);
     const char *worker = hold_name (core, task);
     if (worker)
-        record.by = stint_bytes_of (worker);
+        record.worker = stint_bytes_of (worker);
     return record;
 }
 
 static void
-s_die (core_t *core, int64_t now, const task_t *task, record_t *record)
+s_die (core_t *core, int64_t now, const task_t *task, record_failed_t *record)
 {
     record->state = STINT_DEAD;
     clean_up_mark (core, now, task);
-    s_ending (core, now, task, record);
+    s_ending (core, now, task, record->error.size, &record->until, &record->position);
     news_dead (core, task, record);
-    s_reserve_unique_key (core, now, task, record->result.size);
+    s_reserve_unique_key (core, now, task, record->error.size);
 }
 
 static void
-s_end_failed (core_t *core, int64_t now, const task_t *task, record_t *record,
+s_end_failed (core_t *core, int64_t now, const task_t *task, record_failed_t *record,
               stint_bytes_t text)
 {
     uint32_t session = task->holder;
-    s_end (core, now, task, record);
+    s_end (core, now, task, &record->head);
     if (record->state == STINT_DEAD)
         history_dead (core, now, record, session, text);
 }
@@ -333,7 +331,7 @@ lease_fail (core_t *core, int64_t now, uint32_t slot, lease_end_t end, uint64_t 
             stint_bytes_t text)
 {
     const task_t *task = row_task (core, slot);
-    record_t record = s_failing (core, now, task, text);
+    record_failed_t record = s_failing (core, now, task, text);
     if (end == LEASE_RETRY && task->holder)
         breaker_fail (&core->sessions, &core->groups, now, task);
     //  A task with steps has begun: it must not expire, nor be replaced or overtaken
@@ -369,7 +367,7 @@ lease_lose (core_t *core, int64_t now, uint32_t slot, uint32_t blame, stint_byte
 {
     const task_t *task = row_task (core, slot);
     uint64_t most = groups_settings (&core->groups, task->group).max_kills;
-    record_t record = s_failing (core, now, task, text);
+    record_failed_t record = s_failing (core, now, task, text);
     record.lost += record.lost < UINT16_MAX;
     record.blame = blame;
     record.state = STINT_READY;
@@ -402,10 +400,10 @@ lease_postpone (core_t *core, int64_t now, uint32_t slot)
     if (!old || wait_holds (core, slot))
         return false;
     int64_t wait = POSTPONE_MS + (now > old->since ? (now - old->since) / 10 : 0);
-    record_t record = {
-        .kind = RECORD_WAITING, .id = task->id, .fence = task->fence, .at = now};
+    record_waiting_t record =
+        RECORD (WAITING, .id = task->id, .fence = task->fence, .at = now);
     record.until = now + (wait < REVOKE_MS ? wait : REVOKE_MS);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     return true;
 }
 
@@ -413,15 +411,14 @@ void
 lease_return (core_t *core, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
-    record_t record = {.kind = RECORD_RETURNED, .id = task->id, .fence = task->fence};
-    apply_now (core, &record);
+    record_returned_t record = RECORD (RETURNED, .id = task->id, .fence = task->fence);
+    apply_now (core, &record.head);
 }
 
 void
 lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effects_t *out)
 {
     const task_t *task = row_task (core, slot);
-    record_t record = {.kind = RECORD_CANCELLED};
     if (task->state == STINT_RUNNING)
         revoke_begin (core, now, slot, task->fence, task->holder);
     s_log (core, now, task, TASK_PAST_CANCELLED);
@@ -430,10 +427,10 @@ lease_replace (core_t *core, int64_t now, uint32_t slot, const char *text, effec
         reply->id = task->id;
         reply->fence = task->fence;
     }
-    keep_describe (core, slot, &record);
-    record.result = stint_bytes_of (text);
-    s_ending (core, now, task, &record);
-    s_end (core, now, task, &record);
+    record_cancelled_t record = RECORD (CANCELLED, KEEP_TASK (core, task));
+    record.reason = stint_bytes_of (text);
+    s_ending (core, now, task, record.reason.size, &record.until, &record.position);
+    s_end (core, now, task, &record.head);
 }
 
 void
@@ -470,14 +467,14 @@ void
 lease_retry (core_t *core, int64_t now, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
-    record_t record = {.kind = RECORD_RETRIED, .id = task->id, .at = now};
+    record_retried_t record = RECORD (RETRIED, .id = task->id, .at = now);
     record.group = task->group;
     record.batch = task->batch ? row_batch (core, task->batch)->id : 0;
     record.state = task->state;
     stint_writer_t after = {NULL, 0, 0};
     dependency_again (core, task, &after);
     record.after = stint_writer_bytes (&after);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     stint_writer_clear (&after);
 }
 
@@ -523,7 +520,7 @@ lease_adopt (core_t *core, int64_t now, uint32_t session, uint64_t id, uint64_t 
         return lease_ended (core, id, fence);
 
     charge_start (core, now, task, 1);
-    record_t record = {.kind = RECORD_STARTED, .id = id, .fence = fence, .at = now};
+    record_started_t record = RECORD (STARTED, .id = id, .fence = fence, .at = now);
     apply_starts (core, &record, session, NULL);
     core->totals.adopted++;
     return true;

@@ -27,9 +27,8 @@ typedef enum {
 void lease_start (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count,
                   uint32_t session);
 
-//  Begins an attempt of a task with a timed lease. `record` is a RECORD_LEASE with the
-//  terms of the lease.
-void lease_start_timed (core_t *core, int64_t now, uint32_t task, record_t *record);
+//  Begins an attempt of a task with a timed lease. `record` has the terms of the lease.
+void lease_start_timed (core_t *core, int64_t now, uint32_t task, record_lease_t *record);
 
 //  Returns the time limit of an attempt in milliseconds; 0: none.
 uint64_t lease_time_limit (const groups_t *groups, const task_t *task);

@@ -60,19 +60,31 @@ s_add_task (memory_forecast_t *self, terms_t terms, stint_bytes_t after)
 }
 
 static void
-s_add_record (memory_forecast_t *self, record_t *record)
+s_add_items (memory_forecast_t *self, stint_reader_t items, const terms_t *terms)
 {
-    record_item_t item;
-    self->bytes += s_creates [record->kind];
-    if (record->kind == RECORD_KEPT_TASK)
-        s_add_task (self, record->terms, record->after);
-    while (record_next (record, &item))
-        s_add_task (self, item.own ? item.terms : record->terms, item.after);
-    if (record->kind == RECORD_DONE || record->kind == RECORD_CANCELLED)
-        self->bytes += FOOTPRINT_TASK + s_key (record->unique, sizeof (unique_t));
-    if (record->recap.size > 0)
+    for (record_item_t item; record_next (&items, &item);)
+        s_add_task (self, item.own ? item.terms : *terms, item.after);
+}
+
+static void
+s_add_record (memory_forecast_t *self, const record_any_t *record)
+{
+    record_kind_t kind = record->head.kind;
+    bool full = kind == RECORD_KEPT_TASK, done = kind == RECORD_DONE;
+    self->bytes += s_creates [kind];
+    if (full)
+        s_add_task (self, record->kept_task.terms, record->kept_task.after);
+    if (kind == RECORD_PUSHED)
+        s_add_items (self, record->pushed.items, &record->pushed.terms);
+    if (kind == RECORD_TIMETABLE_RUN)
+        s_add_items (self, record->timetable_run.task.item, &record->timetable_run.terms);
+    if (done || kind == RECORD_CANCELLED)
+        self->bytes +=
+            FOOTPRINT_TASK + (done ? s_key (record->done.unique, sizeof (unique_t)) : 0);
+    if ((full && record->kept_task.recap.size > 0) || (done && record->done.recap.size > 0))
         self->bytes += ROW (recap_t);
-    if ((record->kind == RECORD_FAILED || record->past.size > 0) && self->failures > 0) {
+    bool failed = kind == RECORD_FAILED || (full && record->kept_task.past.size > 0);
+    if (failed && self->failures > 0) {
         self->failures--;
         self->bytes += ROW (task_past_row_t);
     }
@@ -86,7 +98,7 @@ memory_forecast_add (memory_forecast_t *self, stint_bytes_t block)
         return;
     stint_reader_t reader = stint_reader_of (
         (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
-    for (record_t record; record_read (&record, &reader) == 1;)
+    for (record_any_t record; record_read (&record, &reader) == 1;)
         s_add_record (self, &record);
 }
 

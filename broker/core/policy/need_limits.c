@@ -76,7 +76,7 @@ s_check (const s_request_t *self, int64_t now)
 }
 
 bool
-need_limits_refuse (core_t *core, int64_t now, uint32_t group, const record_t *push,
+need_limits_refuse (core_t *core, int64_t now, uint32_t group, const record_pushed_t *push,
                     effects_t *out)
 {
     s_request_t request;

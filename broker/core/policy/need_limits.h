@@ -18,8 +18,8 @@
 
 //  Returns true after refusing a push of valid tasks whose needs exceed a limit: with FULL,
 //  or as invalid if waiting cannot help. Group 0 stands for a new group.
-bool need_limits_refuse (core_t *core, int64_t now, uint32_t group, const record_t *push,
-                         effects_t *out);
+bool need_limits_refuse (core_t *core, int64_t now, uint32_t group,
+                         const record_pushed_t *push, effects_t *out);
 
 //  Return null when there is room for one more task with this need, or for the retry of a
 //  task. Otherwise they note the limit in the group, and return a static error message.

@@ -128,7 +128,7 @@ s_stamp_copy (core_t *core, const task_t *original, record_task_t *copy)
 
 const char *
 origin_stamp (core_t *core, const right_t *asker, const stint_message_t *message,
-              record_t *push, uint64_t *bytes)
+              record_pushed_t *push, uint64_t *bytes)
 {
     core->stamped.size = 0;
     for (uint32_t index = 0; index < push->item_count; index++) {

@@ -20,7 +20,8 @@ bool origin_refuse (const core_t *core, const stint_message_t *message, effects_
 //  and adds the growth to *bytes. The new metadata is valid until the next call. Returns
 //  null, or an error message.
 const char *origin_stamp (core_t *core, const right_t *asker,
-                          const stint_message_t *message, record_t *push, uint64_t *bytes);
+                          const stint_message_t *message, record_pushed_t *push,
+                          uint64_t *bytes);
 
 //  Cancels the original of a push, after its copy with this number was added.
 void origin_cancel (core_t *core, int64_t now, const stint_message_t *message,

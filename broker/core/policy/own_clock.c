@@ -25,11 +25,11 @@ own_clock_resume (const core_t *self, const stint_clocks_t *clocks, int64_t told
 static void
 s_write (core_t *self, int64_t at, const stint_clocks_t *clocks)
 {
-    record_t record = {.kind = RECORD_CLOCK, .id = clocks->boot, .at = at};
-    record.until = clocks->wall > 0 ? clocks->wall : 0;
-    record.delay = (uint64_t) clocks->up;
-    record.fence = self->life.fence;
-    apply_now (self, &record);
+    record_clock_t record = RECORD (CLOCK, .boot = clocks->boot, .at = at);
+    record.wall = clocks->wall > 0 ? clocks->wall : 0;
+    record.up = (uint64_t) clocks->up;
+    record.life = self->life.fence;
+    apply_now (self, &record.head);
 }
 
 static bool

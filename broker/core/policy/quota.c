@@ -90,7 +90,7 @@ quota_has_room (const core_t *core, stint_bytes_t owner, uint64_t bytes)
 
 bool
 quota_is_move (const core_t *core, const right_t *asker, uint64_t original,
-               const record_t *push)
+               const record_pushed_t *push)
 {
     if (!asker || !push->tasks)
         return false;

@@ -33,6 +33,6 @@ bool quota_has_room (const core_t *core, stint_bytes_t owner, uint64_t bytes);
 //  Returns true if a parsed push needs no room, because it moves the sender's own task
 //  with the number `original`, and does not enlarge the payload.
 bool quota_is_move (const core_t *core, const right_t *asker, uint64_t original,
-                    const record_t *push);
+                    const record_pushed_t *push);
 
 #endif

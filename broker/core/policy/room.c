@@ -92,7 +92,7 @@ s_evict_task (core_t *core, uint32_t slot)
     const task_t *task = row_task (core, slot);
     row_group (core, task->group)->evicted++;
     core->totals.evicted++;
-    apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = task->id});
+    apply_now (core, &RECORD (DROPPED, .id = task->id).head);
 }
 
 //  Returns the oldest ended task without a batch that can be deleted, or 0. Searches one
@@ -171,7 +171,7 @@ s_evict_producer (core_t *core)
     uint32_t slot = producers->left.head ? producers->left.head : producers->idle.head;
     const producer_t *oldest = &producers->producers.pool [slot];
     core->totals.evicted_producers += !oldest->left;
-    apply_now (core, &(record_t){.kind = RECORD_PRODUCER_GONE, .producer = oldest->id});
+    apply_now (core, &RECORD (PRODUCER_GONE, .producer = oldest->id).head);
 }
 
 //  The room that the tables lack for a push, while entries that can be deleted are counted.
@@ -383,10 +383,10 @@ room_on_bye (core_t *core, uint32_t session)
         session_unwatch (core, session, false);
     if (!slot || producer->left || !journal_is_durable (core->journal, producer->gate))
         return;
-    record_t record = {.kind = RECORD_KEPT_PRODUCER};
+    record_kept_producer_t record = RECORD (KEPT_PRODUCER);
     producers_describe (&core->producers, slot, &record);
-    record.state = 1;
-    apply_now (core, &record);
+    record.left = 1;
+    apply_now (core, &record.head);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -422,7 +422,7 @@ s_evict_batch (core_t *core, uint32_t slot)
     const batch_t *batch = row_batch (core, slot);
     while (batch->held > 0)
         s_evict_task (core, batch->passed.head ? batch->passed.head : batch->outcomes.head);
-    apply_now (core, &(record_t){.kind = RECORD_BATCH_GONE, .batch = batch->id});
+    apply_now (core, &RECORD (BATCH_GONE, .batch = batch->id).head);
 }
 
 //  Returns a batch that can be deleted, preferably a batch without tasks; 0 when no batch
@@ -524,7 +524,7 @@ s_evict_group (core_t *core, uint32_t slot)
         s_evict_task (core, group->ended.head  ? group->ended.head
                             : group->dead.head ? group->dead.head
                                                : group->results.head);
-    apply_now (core, &(record_t){.kind = RECORD_GROUP_GONE, .group = slot});
+    apply_now (core, &RECORD (GROUP_GONE, .group = slot).head);
     core->totals.evicted_groups++;
 }
 

@@ -47,7 +47,7 @@ s_strike_off (core_t *self, uint32_t session)
     roster_entry_t *entry = s_entry (self, session);
     if (!entry || --entry->sessions > 0 || entry->awaited)
         return;
-    apply_now (self, &(record_t){.kind = RECORD_WORKER_GONE, .id = entry->id});
+    apply_now (self, &RECORD (WORKER_GONE, .id = entry->id).head);
 }
 
 void

@@ -78,7 +78,7 @@ token_read (token_t *self, const right_t *asker, stint_bytes_t terms)
 //  deleted task is not known, so that task counts as ending now.
 
 static int64_t
-s_over_at (const core_t *core, int64_t now, const record_t *token)
+s_over_at (const core_t *core, int64_t now, const record_token_t *token)
 {
     if (token->keep == 0)
         return token->until;
@@ -108,7 +108,7 @@ s_find (const core_t *core, int64_t now, uint32_t group, const token_t *self)
     if (!key->lasts)
         return key->until > now ? slot : 0;
     bool known = !disk_is_stalled (core) && reserved_record_read (&read, core, slot);
-    return known && s_over_at (core, now, &read.record) <= now ? 0 : slot;
+    return known && s_over_at (core, now, &read.record.token) <= now ? 0 : slot;
 }
 
 uint64_t
@@ -118,22 +118,18 @@ token_find (const core_t *core, int64_t now, uint32_t group, const token_t *self
 }
 
 void
-token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t count)
+token_keep (core_t *core, const token_t *self, const record_pushed_t *push, uint32_t count)
 {
-    apply_now (core, &(record_t){.kind = RECORD_TOKEN,
-                                 .group = push->group,
-                                 .name = stint_bytes_of (self->text),
-                                 .owner = push->terms.by,
-                                 .id = push->id,
-                                 .further = count - 1,
-                                 .batch = push->batch,
-                                 .number = self->sum,
-                                 .keep = self->from_end ? self->span_ms : 0,
-                                 .until = push->at + (int64_t) self->span_ms});
+    apply_now (core, &RECORD (TOKEN, .group = push->group,
+                              .name = stint_bytes_of (self->text), .owner = push->terms.by,
+                              .id = push->id, .further = count - 1, .batch = push->batch,
+                              .sum = self->sum, .keep = self->from_end ? self->span_ms : 0,
+                              .until = push->at + (int64_t) self->span_ms)
+                          .head);
 }
 
 bool
-token_renew (core_t *core, int64_t now, record_t *record)
+token_renew (core_t *core, int64_t now, record_token_t *record)
 {
     int64_t over_at = s_over_at (core, now, record);
     if (over_at <= now)
@@ -144,7 +140,7 @@ token_renew (core_t *core, int64_t now, record_t *record)
         record->until = over_at;
         record->keep = 0;
     }
-    apply_now (core, record);
+    apply_now (core, &record->head);
     return true;
 }
 
@@ -163,9 +159,9 @@ token_query (core_t *core, int64_t now, const stint_message_t *message, effects_
         effects_full (out, "the broker cannot read the token from its store now");
         return;
     }
-    const record_t *found = &read.record;
+    const record_token_t *found = &read.record.token;
     const char *const names [] = {FIELD_TASK, FIELD_COUNT, FIELD_BATCH, FIELD_SUM};
-    const uint64_t values [] = {found->id, found->further + 1, found->batch, found->number};
+    const uint64_t values [] = {found->id, found->further + 1, found->batch, found->sum};
     core->state.size = 0;
     stint_write_map (&core->state, 4);
     for (size_t at = 0; at < 4; at++) {

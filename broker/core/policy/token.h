@@ -32,11 +32,12 @@ uint64_t token_find (const core_t *core, int64_t now, uint32_t group, const toke
 
 //  Records the token for the `count` tasks of a push that was just applied. The table of
 //  unique keys must have room.
-void token_keep (core_t *core, const token_t *self, const record_t *push, uint32_t count);
+void token_keep (core_t *core, const token_t *self, const record_pushed_t *push,
+                 uint32_t count);
 
 //  Extends a reservation that is due, given its record, if it is a token that lasts longer
 //  because of its tasks. Returns false if the reservation is over.
-bool token_renew (core_t *core, int64_t now, record_t *record);
+bool token_renew (core_t *core, int64_t now, record_token_t *record);
 
 //  Returns the form in which the unique key of a message is stored, which differs for each
 //  access key. The bytes lie in `self`.

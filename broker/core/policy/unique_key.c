@@ -21,7 +21,7 @@
 static void
 s_free (core_t *core, uint64_t group, stint_bytes_t text)
 {
-    apply_now (core, &(record_t){.kind = RECORD_UNIQUE_GONE, .group = group, .name = text});
+    apply_now (core, &RECORD (UNIQUE_GONE, .group = group, .name = text).head);
 }
 
 static const unique_t *
@@ -65,7 +65,7 @@ unique_key_has_room (const core_t *core, uint64_t count)
 //  several.
 
 static const terms_t *
-s_only_terms (const record_t *record)
+s_only_terms (const record_pushed_t *record)
 {
     bool own = record->item_count == 1 && record->tasks && record->tasks->own;
     return record->item_count != 1 ? NULL : own ? &record->tasks->terms : &record->terms;
@@ -117,7 +117,7 @@ s_follow (const core_t *core, const right_t *asker, int64_t now, const after_ask
 
 unique_key_t
 unique_key_look (const core_t *core, const right_t *asker, int64_t now, uint32_t group,
-                 const record_t *push)
+                 const record_pushed_t *push)
 {
     const terms_t *terms = push ? s_only_terms (push) : NULL;
     unique_key_t self = {.asks = terms && terms->unique.size > 0};
@@ -165,10 +165,10 @@ unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
         effects_full (out, full);
         return;
     }
-    record_t record = {.kind = RECORD_PUSHED, .id = task, .at = now};
+    record_pushed_t record = RECORD (PUSHED, .id = task, .at = now);
     record.producer = message->producer;
     record.sequence = message->sequence;
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     reply_t *reply = effects_accept (out);
     reply->id = task;
     reply->count = 1;
@@ -284,8 +284,9 @@ unique_key_sweep (core_t *core, int64_t now)
         if (unique_key_sweep_at (core) > now
             || !reserved_record_read (&read, core, reserved_first (&core->reserved)))
             return false;
-        if (!token_renew (core, now, &read.record))
-            s_free (core, read.record.group, read.record.name);
+        if (read.record.head.kind != RECORD_TOKEN
+            || !token_renew (core, now, &read.record.token))
+            s_free (core, read.key.group, read.key.name);
     }
     return true;
 }
@@ -301,7 +302,7 @@ unique_key_free_group (core_t *core, uint32_t group, uint64_t after)
             continue;
         if (!reserved_record_read (&read, core, (uint32_t) after))
             break;
-        s_free (core, group, read.record.name);
+        s_free (core, group, read.key.name);
         count++;
     }
     return after;

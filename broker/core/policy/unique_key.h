@@ -24,7 +24,7 @@ typedef struct {
 //  Looks up the unique key of a push with one task. A reservation of the key that has
 //  expired does not count. `push` is null if its tasks are invalid. Changes nothing.
 unique_key_t unique_key_look (const core_t *core, const right_t *asker, int64_t now,
-                              uint32_t group, const record_t *push);
+                              uint32_t group, const record_pushed_t *push);
 
 //  Returns the most unique keys that tasks may hold or that may be reserved, and true if
 //  there is room for `count` more.

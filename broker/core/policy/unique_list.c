@@ -56,7 +56,7 @@ s_has_key (const record_task_t *task)
 }
 
 unique_list_t
-unique_list_look (core_t *core, int64_t now, uint32_t group, const record_t *push)
+unique_list_look (core_t *core, int64_t now, uint32_t group, const record_pushed_t *push)
 {
     unique_list_t self = {.keys = 0};
     uint32_t count = push->tasks && push->item_count > 1 ? push->item_count : 0;
@@ -105,7 +105,7 @@ unique_list_answer (core_t *core, const unique_list_t *self, const char *full,
         return;
     }
     if (self->found > 0)
-        apply_now (core, &(record_t){.kind = RECORD_DROPPED, .id = RECORD_NO_TASK});
+        apply_now (core, &RECORD (DROPPED, .id = RECORD_NO_TASK).head);
     reply_t *reply = effects_answer (out, STP_STATE);
     reply->fields = stint_writer_bytes (&core->state);
     reply->durable = self->found > 0;

@@ -23,7 +23,7 @@ typedef struct {
 //  Looks up the unique keys of a valid push, and prepares the answer in core->state.
 //  Returns all zeros for a push of one task. `group` is 0 for a new group.
 unique_list_t unique_list_look (core_t *core, int64_t now, uint32_t group,
-                                const record_t *push);
+                                const record_pushed_t *push);
 
 //  Returns true when a list must not create tasks.
 bool unique_list_taken (const unique_list_t *self);

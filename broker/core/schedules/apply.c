@@ -4,16 +4,22 @@
 #include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/apply_table.h"
 
+static const char s_unique [] = "it has a schedule whose tasks have a unique key";
+
 //  Checks the record of a schedule's run: the run must be later than the runs before it.
 //  The schedule does not exist when the recovered part of the journal begins after its
 //  record.
 
-static const char *
-s_check_run (const core_t *core, const record_t *record)
+const char *
+apply_timetable_run_check (const core_t *core, const record_timetable_run_t *record)
 {
     const record_schedule_t *state = &record->schedule;
     uint32_t slot = timetable_find (&core->timetable, record->name);
-    if (!stint_wire_name_valid (record->name) || record->item_count != 1)
+    if (record->id < core->next_id)
+        return "it reuses a task id that was given out before";
+    if (record->terms.unique.size > 0)
+        return s_unique;
+    if (!stint_wire_name_valid (record->name))
         return "it has an invalid run of a schedule";
     if (state->missed >= RECORD_MISSED_WAYS || state->paused > 1
         || state->from > RECORD_SPAN_MAX || state->ran > state->from
@@ -25,12 +31,12 @@ s_check_run (const core_t *core, const record_t *record)
 }
 
 const char *
-apply_timetable_check (const core_t *core, const record_t *record)
+apply_timetable_check (const record_timetable_t *record)
 {
     if (record->terms.unique.size > 0)
-        return "it has a schedule whose tasks have a unique key";
-    if (record->kind == RECORD_TIMETABLE_RUN)
-        return s_check_run (core, record);
+        return s_unique;
+    if (record->head.kind == RECORD_TIMETABLE_META && stint_meta_check (record->meta))
+        return "it has a task with invalid metadata";
     cron_t cron;
     if (timetable_check (record, &cron))
         return "it has an invalid schedule";
@@ -38,7 +44,7 @@ apply_timetable_check (const core_t *core, const record_t *record)
 }
 
 const char *
-apply_timetable (core_t *core, const record_t *record)
+apply_timetable (core_t *core, const record_timetable_t *record)
 {
     timetable_t *timetable = &core->timetable;
     if (record->group == 0 || record->group > core->limits.groups)
@@ -48,13 +54,13 @@ apply_timetable (core_t *core, const record_t *record)
         return "it has more schedules than limits/schedules allows";
     groups_ensure (&core->groups, (uint32_t) record->group);
     uint32_t slot = timetable_set (timetable, record);
-    apply_keep_record (core, record, &timetable->rows.pool [slot].kept);
+    apply_keep_record (core, &record->head, &timetable->rows.pool [slot].kept);
     timetable_kept_renew (&timetable->kept, timetable->rows.pool, slot);
     return NULL;
 }
 
 const char *
-apply_timetable_gone (core_t *core, const record_t *record)
+apply_timetable_gone (core_t *core, const record_timetable_gone_t *record)
 {
     uint32_t slot = timetable_find (&core->timetable, record->name);
     if (!slot)
@@ -65,7 +71,7 @@ apply_timetable_gone (core_t *core, const record_t *record)
 }
 
 const char *
-apply_timetable_run (core_t *core, const record_t *record)
+apply_timetable_run (core_t *core, const record_timetable_run_t *record)
 {
     uint32_t slot = timetable_find (&core->timetable, record->name);
     if (slot)

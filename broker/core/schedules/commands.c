@@ -30,8 +30,8 @@
 //  runs first, in ms since 1970; 0: it begins paused.
 
 static const char *
-s_read_words (const stint_message_t *message, record_t *record, stint_bytes_t *missed,
-              uint64_t *next)
+s_read_words (const stint_message_t *message, record_timetable_t *record,
+              stint_bytes_t *missed, uint64_t *next)
 {
     if (message->fields.size == 0)
         return "a schedule needs f with its line";
@@ -45,7 +45,7 @@ s_read_words (const stint_message_t *message, record_t *record, stint_bytes_t *m
         }
         stint_bytes_t value = stint_read_bytes (&reader);
         if (word_is (name, "line"))
-            record->result = value;
+            record->line = value;
         else if (word_is (name, "zone"))
             record->zone = value;
         else if (word_is (name, "rule"))
@@ -66,13 +66,14 @@ s_read_words (const stint_message_t *message, record_t *record, stint_bytes_t *m
 //  Reads the metadata of the tasks of a schedule, from their terms or from field `q`.
 
 static const char *
-s_read_meta (const stint_message_t *message, const stint_item_t *item, record_t *record)
+s_read_meta (const stint_message_t *message, const stint_item_t *item,
+             record_timetable_t *record)
 {
     const char *fault = terms_read_meta (&record->meta, message->terms);
     if (!fault)
         fault = terms_read_meta (&record->meta, item->terms);
     if (record->meta.size > 0)
-        record->kind = RECORD_TIMETABLE_META;
+        record->head.kind = RECORD_TIMETABLE_META;
     return fault;
 }
 
@@ -80,7 +81,7 @@ s_read_meta (const stint_message_t *message, const stint_item_t *item, record_t 
 //  task itself take precedence over the terms in field `q`.
 
 static const char *
-s_read_task (stint_message_t *message, record_t *record)
+s_read_task (stint_message_t *message, record_timetable_t *record)
 {
     stint_item_t item = {.delay = 0};
     const char *fault = NULL;
@@ -133,7 +134,8 @@ s_lacks_unit (stint_bytes_t line)
 //  schedule is invalid.
 
 static const char *
-s_read (const right_t *asker, stint_message_t *message, record_t *record, uint64_t *next)
+s_read (const right_t *asker, stint_message_t *message, record_timetable_t *record,
+        uint64_t *next)
 {
     stint_bytes_t missed = {NULL, 0};
     cron_t cron;
@@ -146,7 +148,7 @@ s_read (const right_t *asker, stint_message_t *message, record_t *record, uint64
         fault = "the task of the schedule has more bytes than the key's max_bytes";
     if (!fault)
         fault = s_read_way (missed, &record->schedule.missed);
-    if (!fault && s_lacks_unit (record->result))
+    if (!fault && s_lacks_unit (record->line))
         fault = "a number of @every has no unit: s, m, h or d, as in \"@every 1h30m\"";
     return fault ? fault : timetable_check (record, &cron);
 }
@@ -155,7 +157,7 @@ s_read (const right_t *asker, stint_message_t *message, record_t *record, uint64
 //  from another broker continues there, and repeats no run of it.
 
 static const char *
-s_begin (const timetable_t *timetable, uint64_t next, record_t *record)
+s_begin (const timetable_t *timetable, uint64_t next, record_timetable_t *record)
 {
     cron_t cron;
     if (next == NEXT_OPEN)
@@ -166,7 +168,7 @@ s_begin (const timetable_t *timetable, uint64_t next, record_t *record)
     if (next > NEXT_MOST)
         return "next of a schedule is a time in milliseconds since 1970, before the year "
                "10000";
-    const char *fault = cron_parse (&cron, record->result);
+    const char *fault = cron_parse (&cron, record->line);
     if (fault)
         return fault;
     //  The core's time is far behind if it began before the clock of the machine was set
@@ -176,7 +178,7 @@ s_begin (const timetable_t *timetable, uint64_t next, record_t *record)
     record->schedule.from = (uint64_t) at - 1;
     record->schedule.shown = next - 1;
     if (cron.every_ms > 0)
-        record->at = at > cron.every_ms ? at - cron.every_ms : at;
+        record->begin = at > cron.every_ms ? at - cron.every_ms : at;
     return NULL;
 }
 
@@ -193,13 +195,13 @@ s_is_text (stint_bytes_t bytes, const char *text)
 
 static void
 s_go_on (const timetable_t *timetable, const timetable_row_t *row, int64_t now,
-         record_t *record)
+         record_timetable_t *record)
 {
     record_schedule_t state = row->state;
-    bool same = s_is_text (record->result, row->line) && s_is_text (record->zone, row->zone)
+    bool same = s_is_text (record->line, row->line) && s_is_text (record->zone, row->zone)
                 && s_is_text (record->rule, row->rule);
     if (same)
-        record->at = row->cron.begin;
+        record->begin = row->cron.begin;
     else
         timetable_reach (timetable, &state, now);
     state.missed = record->schedule.missed;
@@ -209,7 +211,7 @@ s_go_on (const timetable_t *timetable, const timetable_row_t *row, int64_t now,
 static void
 s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
-    record_t record = {.kind = RECORD_TIMETABLE, .name = message->name, .at = now};
+    record_timetable_t record = RECORD (TIMETABLE, .name = message->name, .begin = now);
     timetable_t *timetable = &core->timetable;
     timetable_reach (timetable, &record.schedule, now);
     uint64_t next = NEXT_OPEN;
@@ -228,6 +230,8 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
         effects_refuse (out, "invalid", fault)->brief = record.meta.size > 0;
         return;
     }
+    if (core_refuse_record (core, &record.head, out))
+        return;
     if (!slot && timetable->rows.count == timetable->rows.capacity) {
         effects_full (out, stint_full_text (STINT_FULL_SCHEDULES));
         return;
@@ -246,16 +250,15 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
     }
     if (slot)
         s_go_on (timetable, &timetable->rows.pool [slot], now, &record);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     effects_accept (out);
 }
 
 static void
 s_remove (core_t *core, uint32_t slot)
 {
-    record_t record = {.kind = RECORD_TIMETABLE_GONE};
-    timetable_describe (&core->timetable, slot, &record);
-    apply_now (core, &record);
+    stint_bytes_t name = stint_bytes_of (core->timetable.rows.pool [slot].name);
+    apply_now (core, &RECORD (TIMETABLE_GONE, .name = name).head);
 }
 
 //  Pauses or resumes a schedule. Runs that were due during a pause do not count as missed.
@@ -264,14 +267,14 @@ s_remove (core_t *core, uint32_t slot)
 static void
 s_pause (core_t *core, int64_t now, uint32_t slot, bool pause)
 {
-    record_t record = {.kind = RECORD_TIMETABLE};
+    record_timetable_t record = RECORD (TIMETABLE);
     core->timetable.rows.pool [slot].missed_at = 0;
     timetable_describe (&core->timetable, slot, &record);
     if (record.schedule.paused == pause)
         return;
     record.schedule.paused = pause;
     timetable_reach (&core->timetable, &record.schedule, now);
-    apply_now (core, &record);
+    apply_now (core, &record.head);
 }
 
 void
@@ -383,17 +386,20 @@ s_reach (const core_t *core, const timetable_row_t *row, int64_t now, int64_t sh
 static void
 s_push (core_t *core, int64_t now, uint32_t slot, const record_schedule_t *state)
 {
-    record_t record = {.kind = RECORD_TIMETABLE_RUN};
-    timetable_describe (&core->timetable, slot, &record);
+    record_timetable_t full = RECORD (TIMETABLE);
+    timetable_describe (&core->timetable, slot, &full);
+    record_timetable_run_t record =
+        RECORD (TIMETABLE_RUN, .name = full.name, .group = full.group,
+                .task.bytes = full.payload, .terms = full.terms);
     record.id = core->next_id;
     record.at = now;
     record.schedule = *state;
     record.schedule.ran = state->from;
     record.schedule.task = record.id;
     record.schedule.runs++;
-    if (record.meta.size > 0)
-        apply_task_body (core, &record);
-    apply_now (core, &record);
+    if (full.meta.size > 0)
+        apply_task_body (core, record.id, &record.task, full.meta);
+    apply_now (core, &record.head);
     core->timetable.rows.pool [slot].missed_at = 0;
     row_group (core, record.group)->full.at = 0;
     room_make (core, now, (uint32_t) record.group);
@@ -404,10 +410,10 @@ s_push (core_t *core, int64_t now, uint32_t slot, const record_schedule_t *state
 static void
 s_pass (core_t *core, int64_t now, uint32_t slot, const record_schedule_t *state)
 {
-    record_t record = {.kind = RECORD_TIMETABLE};
+    record_timetable_t record = RECORD (TIMETABLE);
     timetable_describe (&core->timetable, slot, &record);
     record.schedule = *state;
-    apply_now (core, &record);
+    apply_now (core, &record.head);
     core->timetable.rows.pool [slot].missed_at = now;
 }
 

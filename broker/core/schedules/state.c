@@ -54,7 +54,7 @@ s_keep_terms (timetable_row_t *row, const terms_t *terms)
 //  otherwise from the zone itself.
 
 static const char *
-s_check_zone (const record_t *record, cron_t *cron)
+s_check_zone (const record_timetable_t *record, cron_t *cron)
 {
     bool ruled = record->rule.size > 0;
     bool named = stint_zone_is_name (record->zone);
@@ -68,10 +68,10 @@ s_check_zone (const record_t *record, cron_t *cron)
 }
 
 const char *
-timetable_check (const record_t *record, cron_t *cron)
+timetable_check (const record_timetable_t *record, cron_t *cron)
 {
     const record_schedule_t *state = &record->schedule;
-    const char *fault = cron_parse (cron, record->result);
+    const char *fault = cron_parse (cron, record->line);
     if (fault)
         return fault;
     if (!stint_wire_name_valid (record->name))
@@ -103,7 +103,7 @@ s_make (timetable_t *self, stint_bytes_t name)
 }
 
 uint32_t
-timetable_set (timetable_t *self, const record_t *record)
+timetable_set (timetable_t *self, const record_timetable_t *record)
 {
     uint32_t slot = timetable_find (self, record->name);
     if (!slot)
@@ -111,9 +111,9 @@ timetable_set (timetable_t *self, const record_t *record)
     timetable_row_t *row = &self->rows.pool [slot];
     const char *fault = timetable_check (record, &row->cron);
     assert (!fault);
-    row->cron.begin = record->at;
+    row->cron.begin = record->begin;
     row->group = (uint32_t) record->group;
-    word_copy (row->line, sizeof row->line, record->result);
+    word_copy (row->line, sizeof row->line, record->line);
     word_copy (row->by, sizeof row->by, record->by);
     word_copy (row->zone, sizeof row->zone, record->zone);
     word_copy (row->rule, sizeof row->rule, record->rule);
@@ -249,20 +249,20 @@ timetable_remove (timetable_t *self, uint32_t slot)
 }
 
 void
-timetable_describe (const timetable_t *self, uint32_t slot, record_t *record)
+timetable_describe (const timetable_t *self, uint32_t slot, record_timetable_t *record)
 {
     const timetable_row_t *row = &self->rows.pool [slot];
     record->name = stint_bytes_of (row->name);
     record->group = row->group;
-    record->at = row->cron.begin;
-    record->result = stint_bytes_of (row->line);
+    record->begin = row->cron.begin;
+    record->line = stint_bytes_of (row->line);
     record->by = stint_bytes_of (row->by);
     record->zone = stint_bytes_of (row->zone);
     record->rule = stint_bytes_of (row->rule);
     record->payload = (stint_bytes_t){row->body, row->body_size};
     record->meta = (stint_bytes_t){row->meta, row->meta_size};
-    if (record->kind == RECORD_TIMETABLE && row->meta_size > 0)
-        record->kind = RECORD_TIMETABLE_META;
+    if (row->meta_size > 0)
+        record->head.kind = RECORD_TIMETABLE_META;
     record->schedule = row->state;
     record->terms = (terms_t){.after = false};
     if (row->terms_size > 0) {

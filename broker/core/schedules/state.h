@@ -77,11 +77,11 @@ void timetable_clear (timetable_t *self);
 uint32_t timetable_find (const timetable_t *self, stint_bytes_t name);
 
 //  Checks the record of a schedule and parses its line. Returns null, or an error message.
-const char *timetable_check (const record_t *record, cron_t *cron);
+const char *timetable_check (const record_timetable_t *record, cron_t *cron);
 
 //  Creates or changes a schedule from its full record, which is valid. There must be room.
 //  Returns its slot.
-uint32_t timetable_set (timetable_t *self, const record_t *record);
+uint32_t timetable_set (timetable_t *self, const record_timetable_t *record);
 
 //  Sets the progress of a schedule.
 void timetable_advance (timetable_t *self, uint32_t slot, const record_schedule_t *state);
@@ -107,9 +107,9 @@ void timetable_defer (timetable_t *self, uint32_t slot, int64_t wake);
 void timetable_remove (timetable_t *self, uint32_t slot);
 
 //  Writes the full state of a schedule into a record. Texts are borrowed until the schedule
-//  changes. The kind of the record stays, except that RECORD_TIMETABLE becomes
-//  RECORD_TIMETABLE_META when the tasks have metadata.
-void timetable_describe (const timetable_t *self, uint32_t slot, record_t *record);
+//  changes. The record becomes a RECORD_TIMETABLE_META when the tasks have metadata.
+void timetable_describe (const timetable_t *self, uint32_t slot,
+                         record_timetable_t *record);
 
 //  Returns the slot of a schedule that pushes to a group, or 0.
 uint32_t timetable_of_group (const timetable_t *self, uint32_t group);

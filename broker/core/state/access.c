@@ -65,22 +65,22 @@ s_is_name (stint_bytes_t name)
 }
 
 const char *
-access_check (const record_t *record)
+access_check (const record_access_t *record)
 {
-    size_t halves = record->result.size / ACCESS_HALF;
+    size_t halves = record->halves.size / ACCESS_HALF;
     bool valid = record->state == ACCESS_VALID;
     if (record->state >= ACCESS_STATES || !s_is_name (record->name) || record->at < 0
-        || record->at > ACCESS_TIME_MAX || record->result.size % ACCESS_HALF != 0
-        || halves < 1 || halves > (valid ? 2 : 1) || (record->payload.size > 0) != valid
-        || record->payload.size > ACCESS_TEXT_MAX)
+        || record->at > ACCESS_TIME_MAX || record->halves.size % ACCESS_HALF != 0
+        || halves < 1 || halves > (valid ? 2 : 1) || (record->text.size > 0) != valid
+        || record->text.size > ACCESS_TEXT_MAX)
         return "it has an invalid key of a client";
     return NULL;
 }
 
 access_verdict_t
-access_judge (const access_t *self, const record_t *record)
+access_judge (const access_t *self, const record_access_t *record)
 {
-    const uint8_t *half = record->result.data;
+    const uint8_t *half = record->halves.data;
     bool revoked = access_find (self, half, true) > 0;
     if (record->state != ACCESS_VALID)
         return revoked && !access_find (self, half, false) ? ACCESS_SAME : ACCESS_NEWER;
@@ -90,8 +90,8 @@ access_judge (const access_t *self, const record_t *record)
     if (!slot)
         return ACCESS_NEWER;
     const access_row_t *row = &self->rows.pool [slot];
-    if (row->size == record->payload.size
-        && memcmp (row->text, record->payload.data, row->size) == 0)
+    if (row->size == record->text.size
+        && memcmp (row->text, record->text.data, row->size) == 0)
         return ACCESS_SAME;
     return record->at > row->changed ? ACCESS_NEWER : ACCESS_OLDER;
 }
@@ -115,12 +115,12 @@ access_withdrawn (const access_t *self, uint32_t slot, const uint8_t *half)
 //  the file of a key was copied: then each of them has to be revoked.
 
 static uint32_t
-s_subject (const access_t *self, const record_t *record)
+s_subject (const access_t *self, const record_access_t *record)
 {
     if (record->state == ACCESS_VALID)
         return access_named (self, record->name);
-    uint32_t slot = access_find (self, record->result.data, false);
-    return slot ? slot : access_find (self, record->result.data, true);
+    uint32_t slot = access_find (self, record->halves.data, false);
+    return slot ? slot : access_find (self, record->halves.data, true);
 }
 
 static uint32_t
@@ -133,28 +133,28 @@ s_add (access_t *self)
 }
 
 uint32_t
-access_set (access_t *self, const record_t *record)
+access_set (access_t *self, const record_access_t *record)
 {
     bool valid = record->state == ACCESS_VALID;
     uint32_t slot = s_subject (self, record);
-    if (record->number > self->revision)
-        self->revision = record->number;
+    if (record->revision > self->revision)
+        self->revision = record->revision;
     if (record->state == ACCESS_FORGOTTEN)
         return slot;
     if (!slot)
         slot = s_add (self);
     access_row_t *row = &self->rows.pool [slot];
     free (row->text);
-    row->size = (uint32_t) record->payload.size;
+    row->size = (uint32_t) record->text.size;
     row->text = valid ? stint_make (row->size, 1) : NULL;
     if (valid)
-        memcpy (row->text, record->payload.data, row->size);
+        memcpy (row->text, record->text.data, row->size);
     word_copy (row->name, sizeof row->name, record->name);
     memset (row->halves, 0, sizeof row->halves);
-    memcpy (row->halves, record->result.data, record->result.size);
+    memcpy (row->halves, record->halves.data, record->halves.size);
     row->revoked = !valid;
     row->changed = record->at;
-    row->revision = record->number;
+    row->revision = record->revision;
     return slot;
 }
 
@@ -167,15 +167,15 @@ access_remove (access_t *self, uint32_t slot)
 }
 
 void
-access_describe (const access_t *self, uint32_t slot, record_t *record)
+access_describe (const access_t *self, uint32_t slot, record_access_t *record)
 {
     static const uint8_t none [ACCESS_HALF];
     const access_row_t *row = &self->rows.pool [slot];
     size_t halves = memcmp (row->halves [1], none, ACCESS_HALF) == 0 ? 1 : 2;
-    *record = (record_t){.kind = RECORD_ACCESS, .name = stint_bytes_of (row->name)};
+    *record = RECORD (ACCESS, .name = stint_bytes_of (row->name));
     record->state = row->revoked ? ACCESS_REVOKED : ACCESS_VALID;
     record->at = row->changed;
-    record->number = row->revision;
-    record->result = (stint_bytes_t){row->halves [0], halves * ACCESS_HALF};
-    record->payload = (stint_bytes_t){row->text, row->size};
+    record->revision = row->revision;
+    record->halves = (stint_bytes_t){row->halves [0], halves * ACCESS_HALF};
+    record->text = (stint_bytes_t){row->text, row->size};
 }

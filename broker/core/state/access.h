@@ -73,7 +73,7 @@ uint32_t access_find (const access_t *self, const uint8_t *half, bool revoked);
 uint32_t access_oldest (const access_t *self);
 
 //  Compares a record with the table. The record is valid: see access_check.
-access_verdict_t access_judge (const access_t *self, const record_t *record);
+access_verdict_t access_judge (const access_t *self, const record_access_t *record);
 
 //  Returns the time of a change that a machine makes at a time of its own clock. `before`
 //  is the time of the state that it changes, or 0. The change is later than that state,
@@ -85,14 +85,14 @@ int64_t access_time (int64_t clock, int64_t before);
 bool access_withdrawn (const access_t *self, uint32_t slot, const uint8_t *half);
 
 //  Returns null, or an error message for a record that no broker writes.
-const char *access_check (const record_t *record);
+const char *access_check (const record_access_t *record);
 
 //  Applies a record, for which there is room. Returns the slot of the row that the record
 //  describes, or 0. The caller removes the row of a forgotten half.
-uint32_t access_set (access_t *self, const record_t *record);
+uint32_t access_set (access_t *self, const record_access_t *record);
 void access_remove (access_t *self, uint32_t slot);
 
 //  Writes a row into a record, which borrows its texts until the row changes.
-void access_describe (const access_t *self, uint32_t slot, record_t *record);
+void access_describe (const access_t *self, uint32_t slot, record_access_t *record);
 
 #endif

@@ -253,29 +253,29 @@ batches_pass (batches_t *self, task_t *tasks, uint32_t slot, uint64_t cursor)
 }
 
 void
-batches_describe (const batches_t *self, uint32_t slot, record_t *record)
+batches_describe (const batches_t *self, uint32_t slot, record_kept_batch_t *record)
 {
     const batch_t *batch = &self->batches.pool [slot];
-    record->kind = batch->alias ? RECORD_BATCH_ALIAS : RECORD_KEPT_BATCH;
+    record->head.kind = batch->alias ? RECORD_BATCH_ALIAS : RECORD_KEPT_BATCH;
     record->batch = batch->id;
-    record->id = batch->alias;
+    record->alias = batch->alias;
     record->at = batch->at;
-    record->until = batch->opened;
+    record->opened_at = batch->opened;
     record->group = batch->group;
     record->name = stint_bytes_of (batch->name);
     record->owner = stint_bytes_of (batch->owner);
-    record->position = batch->collected;
+    record->collected = batch->collected;
     record->pushed = batch->pushed;
     record->done = batch->done;
     record->dead = batch->dead;
     record->cancelled = batch->cancelled;
     record->again = batch->again;
-    record->state = batch->flags;
-    record->failures = batch->most;
-    record->result = stint_bytes_of (batch->labels);
+    record->flags = batch->flags;
+    record->most = batch->most;
+    record->labels = stint_bytes_of (batch->labels);
     record->by = stint_bytes_of (batch->pause.note.by);
-    record->payload = stint_bytes_of (batch->pause.note.reason);
-    record->stopped = batch->pause.note.at;
+    record->reason = stint_bytes_of (batch->pause.note.reason);
+    record->paused_at = batch->pause.note.at;
 }
 
 void

@@ -44,7 +44,7 @@ typedef struct {
 } batch_pause_t;
 
 //  Which ended tasks of a batch are kept after a client has collected their results: stored
-//  as the state of a RECORD_COLLECTED.
+//  as `stays` in a RECORD_COLLECTED.
 #define BATCH_ALL_STAY 1
 #define BATCH_FAILED_STAY 2  //  Dead and cancelled tasks
 
@@ -187,8 +187,16 @@ void batches_update (batches_t *self, uint32_t slot);
 //  Moves collected tasks that must be kept, up to a cursor, from `outcomes` to `passed`.
 void batches_pass (batches_t *self, task_t *tasks, uint32_t slot, uint64_t cursor);
 
+//  Returns what the full record of a batch has in common with that of its opening.
+static inline record_batch_t
+batch_opening (const record_kept_batch_t *full)
+{
+    return (record_batch_t){full->head,     .batch = full->batch, .group = full->group,
+                            .at = full->at, .name = full->name,   .owner = full->owner};
+}
+
 //  Writes the full state of a batch into a record.
-void batches_describe (const batches_t *self, uint32_t slot, record_t *record);
+void batches_describe (const batches_t *self, uint32_t slot, record_kept_batch_t *record);
 
 //  Puts the batch on the list of batches to be aborted if too many of its tasks are dead.
 void batches_limit (batches_t *self, uint32_t slot);

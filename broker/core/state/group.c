@@ -82,22 +82,22 @@ groups_name (groups_t *self, uint32_t slot, stint_bytes_t name)
 }
 
 void
-groups_describe (const groups_t *self, uint32_t slot, record_t *record)
+groups_describe (const groups_t *self, uint32_t slot, record_group_t *record)
 {
     const group_t *group = &self->groups.pool [slot];
     record->group = slot;
     record->name = stint_bytes_of (group->name);
     record->settings = group->settings;
     record->level = group->bucket.level;
-    record->until = group->bucket.at;
+    record->measured_at = group->bucket.at;
     group_note_describe (&group->note, record);
     record->pushed = group->pushed;
     record->done = group->finished;
     record->dead = group->failed;
-    record->failures = group->retried;
+    record->retried = group->retried;
     record->lost = group->lost;
     record->cancelled = group->cancellations;
-    record->again = group->reactivated;
+    record->reactivated = group->reactivated;
 }
 
 void

@@ -136,7 +136,7 @@ void groups_ensure (groups_t *self, uint32_t slot);
 void groups_name (groups_t *self, uint32_t slot, stint_bytes_t name);
 
 //  Writes the full state of a group into a record, which borrows the texts of the group.
-void groups_describe (const groups_t *self, uint32_t slot, record_t *record);
+void groups_describe (const groups_t *self, uint32_t slot, record_group_t *record);
 
 //  Deletes a group without tasks.
 void groups_remove (groups_t *self, uint32_t slot);

@@ -38,9 +38,9 @@ group_note_set (group_note_t *self, int64_t at, stint_bytes_t by, stint_bytes_t 
 }
 
 void
-group_note_describe (const group_note_t *self, record_t *record)
+group_note_describe (const group_note_t *self, record_group_t *record)
 {
-    record->at = self->at;
+    record->stopped_at = self->at;
     record->by = stint_bytes_of (self->by);
-    record->result = stint_bytes_of (self->reason);
+    record->reason = stint_bytes_of (self->reason);
 }

@@ -44,6 +44,6 @@ void group_note_set (group_note_t *self, int64_t at, stint_bytes_t by,
 
 //  Writes who paused or drained a group, and why, into the record of the group. The texts
 //  are borrowed.
-void group_note_describe (const group_note_t *self, record_t *record);
+void group_note_describe (const group_note_t *self, record_group_t *record);
 
 #endif

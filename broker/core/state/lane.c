@@ -56,12 +56,12 @@ lanes_remove_bucket (lanes_t *self, uint32_t bucket)
 }
 
 void
-lanes_describe_bucket (const lanes_t *self, uint32_t bucket, record_t *record)
+lanes_describe_bucket (const lanes_t *self, uint32_t bucket, record_rate_t *record)
 {
     const lane_bucket_t *row = &self->buckets.pool [bucket];
     record->group = self->keys.pool [row->key].head.group;
     record->at = row->bucket.at;
-    record->by = key_table_text (&self->keys.table, (uint32_t) row->key);
+    record->key = key_table_text (&self->keys.table, (uint32_t) row->key);
     record->key_level = row->bucket.level;
 }
 

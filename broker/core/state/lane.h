@@ -121,7 +121,7 @@ uint32_t lanes_add_bucket (lanes_t *self, uint32_t key);
 void lanes_remove_bucket (lanes_t *self, uint32_t bucket);
 
 //  Writes a token bucket into a record. Texts are borrowed until its key is deleted.
-void lanes_describe_bucket (const lanes_t *self, uint32_t bucket, record_t *record);
+void lanes_describe_bucket (const lanes_t *self, uint32_t bucket, record_rate_t *record);
 
 //  lanes_open returns the lane (queue) for a group, a priority (from 0), a key and a need,
 //  and creates the lane if necessary. The lane is deleted when lanes_close was called as

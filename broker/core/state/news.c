@@ -24,7 +24,7 @@ s_add (core_t *self)
 }
 
 void
-news_dead (core_t *self, const task_t *task, const record_t *record)
+news_dead (core_t *self, const task_t *task, const record_failed_t *record)
 {
     news_t *news = s_add (self);
     if (!news)
@@ -32,8 +32,8 @@ news_dead (core_t *self, const task_t *task, const record_t *record)
     news->task = task->id;
     news->group = task->group;
     news->count = record->attempts;
-    memcpy (news->worker, record->by.data, record->by.size);
-    stint_reason_line (record->result, news->reason);
+    memcpy (news->worker, record->worker.data, record->worker.size);
+    stint_reason_line (record->error, news->reason);
     //  Read the disk for one task at most, so that many failures do not stall the broker
     if (task_meta_is_near (self, task) || self->news.count == 1)
         stint_meta_tell (task_meta (self, task), news->meta, sizeof news->meta);

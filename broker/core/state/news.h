@@ -32,7 +32,7 @@ typedef struct {
 //  news_dead notes that a record makes a task dead. news_lost notes that a worker
 //  is silent or disconnected; it returns false for the sessions of clients, and for
 //  sessions that the worker has replaced by a newer one.
-void news_dead (core_t *self, const task_t *task, const record_t *record);
+void news_dead (core_t *self, const task_t *task, const record_failed_t *record);
 bool news_lost (core_t *self, uint32_t session);
 
 //  Returns the oldest event and removes it; null when there is no event. The event is valid

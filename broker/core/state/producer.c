@@ -90,12 +90,12 @@ s_place (producers_t *self, uint32_t slot)
 }
 
 uint32_t
-producers_bring (producers_t *self, const record_t *record)
+producers_bring (producers_t *self, const record_kept_producer_t *record)
 {
     uint32_t found = producers_find (self, record->producer);
     uint32_t slot = found ? found : producers_ensure (self, record->producer);
     producer_t *producer = &self->producers.pool [slot];
-    bool left = record->state > 0;
+    bool left = record->left > 0;
     bool moves = !found || producer->left != left;
     if (moves)
         producer_idle_remove (producer->left ? &self->left : &self->idle,
@@ -111,13 +111,13 @@ producers_bring (producers_t *self, const record_t *record)
 }
 
 void
-producers_describe (const producers_t *self, uint32_t slot, record_t *record)
+producers_describe (const producers_t *self, uint32_t slot, record_kept_producer_t *record)
 {
     const producer_t *producer = &self->producers.pool [slot];
     record->producer = producer->id;
     record->sequence = producer->next;
     record->at = producer->at;
-    record->state = producer->left;
+    record->left = producer->left;
     record->recent_count = producer->recent_count;
     memcpy (record->recent, producer->recent, sizeof record->recent);
 }

@@ -53,10 +53,11 @@ uint32_t producers_ensure (producers_t *self, uint64_t id);
 
 //  Restores a producer from its full record, and creates it if necessary; the table must
 //  have room. Returns its slot.
-uint32_t producers_bring (producers_t *self, const record_t *record);
+uint32_t producers_bring (producers_t *self, const record_kept_producer_t *record);
 
 //  Writes the full state of a producer into a record.
-void producers_describe (const producers_t *self, uint32_t slot, record_t *record);
+void producers_describe (const producers_t *self, uint32_t slot,
+                         record_kept_producer_t *record);
 
 //  Deletes a producer.
 void producers_remove (producers_t *self, uint32_t slot);

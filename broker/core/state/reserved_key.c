@@ -48,21 +48,21 @@ s_sum (stint_bytes_t bytes)
 }
 
 uint32_t
-reserved_add (reserved_t *self, const record_t *record)
+reserved_add (reserved_t *self, const record_unique_t *record, bool lasts)
 {
-    assert (record->until > 0 && record->whole.size <= RESERVED_RECORD_MAX);
+    assert (record->until > 0 && record->head.whole.size <= RESERVED_RECORD_MAX);
     uint32_t slot = reserved_pool_add (&self->keys);
     reserved_key_t *key = &self->keys.pool [slot];
     *key = (reserved_key_t){
         .hash = word_key (self->salt, (uint32_t) record->group, record->name),
         .task = record->id,
         .until = record->until,
-        .block = record->block,
-        .offset = record_place (record, record->whole).offset,
-        .sum = s_sum (record->whole),
+        .block = record->head.block,
+        .offset = record_place (&record->head, record->head.whole).offset,
+        .sum = s_sum (record->head.whole),
         .group = record->group & 0xfffff,
-        .size = record->whole.size & RESERVED_RECORD_MAX,
-        .lasts = record->keep > 0};
+        .size = record->head.whole.size & RESERVED_RECORD_MAX,
+        .lasts = lasts};
     stint_chains_put (&self->index, slot, key->hash, s_hash_of, self->keys.pool);
     reserved_untils_push (&self->untils, self->keys.pool, slot);
     self->groups [key->group]++;

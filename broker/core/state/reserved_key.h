@@ -54,8 +54,18 @@ void reserved_clear (reserved_t *self);
 //  Returns the slot of the key with a text in a group, or 0 when it is not reserved.
 uint32_t reserved_find (const reserved_t *self, uint32_t group, stint_bytes_t text);
 
-//  Reserves the key of a record that is applied; it must not be reserved. Returns its slot.
-uint32_t reserved_add (reserved_t *self, const record_t *record);
+//  Returns what the record of a token has in common with that of a unique key.
+static inline record_unique_t
+reserved_of_token (const record_token_t *token)
+{
+    return (record_unique_t){token->head,         .group = token->group,
+                             .id = token->id,     .until = token->until,
+                             .name = token->name, .owner = token->owner};
+}
+
+//  Reserves the key of a record that is applied; it must not be reserved. A token that
+//  `lasts` may be renewed. Returns its slot.
+uint32_t reserved_add (reserved_t *self, const record_unique_t *record, bool lasts);
 void reserved_remove (reserved_t *self, uint32_t slot);
 
 //  Returns the location of the record of a key.

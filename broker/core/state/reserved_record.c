@@ -23,5 +23,9 @@ reserved_record_read (reserved_record_t *self, const core_t *core, uint32_t slot
         return false;
     memcpy (self->bytes, bytes.data, bytes.size);
     stint_reader_t reader = stint_reader_of ((stint_bytes_t){self->bytes, bytes.size});
-    return record_read (&self->record, &reader) == 1;
+    if (record_read (&self->record, &reader) != 1)
+        return false;
+    bool token = self->record.head.kind == RECORD_TOKEN;
+    self->key = token ? reserved_of_token (&self->record.token) : self->record.unique;
+    return true;
 }

@@ -7,7 +7,8 @@
 #include "broker/core/state/state.h"
 
 typedef struct {
-    record_t record;                      //  A RECORD_UNIQUE or RECORD_TOKEN
+    record_any_t record;                  //  A RECORD_UNIQUE or RECORD_TOKEN
+    record_unique_t key;                  //  What both kinds have
     uint8_t bytes [RESERVED_RECORD_MAX];  //  Its bytes, from which it borrows its texts
 } reserved_record_t;
 

@@ -46,7 +46,7 @@ roster_back (roster_t *self, uint32_t slot)
 }
 
 void
-roster_describe (const roster_t *self, uint32_t slot, record_t *record)
+roster_describe (const roster_t *self, uint32_t slot, record_worker_t *record)
 {
     record->id = self->workers.pool [slot].id;
 }

@@ -52,6 +52,6 @@ void roster_await (roster_t *self, bool awaited);
 void roster_back (roster_t *self, uint32_t slot);
 
 //  Writes a worker into a record.
-void roster_describe (const roster_t *self, uint32_t slot, record_t *record);
+void roster_describe (const roster_t *self, uint32_t slot, record_worker_t *record);
 
 #endif

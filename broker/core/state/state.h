@@ -203,7 +203,7 @@ struct core {
     watch_list_t told;       //  Watches to be answered
     stint_writer_t state;    //  The answer to a QUERY
     stint_bytes_t cluster;   //  Description of the cluster, a packed map; empty: none
-    uint64_t records;        //  Newest kind that all brokers can read; 0: all kinds
+    uint64_t records;        //  Version that all brokers can read; 0: all versions
     const char *oldest;      //  Address of a broker that can read no newer ones
     core_veto_fn *veto;      //  Checks a CLUSTER; null: the broker runs alone
     void *veto_argument;     //  First argument of `veto`
@@ -261,13 +261,13 @@ life_first_id (const core_t *core)
     return core->next_id >> TASK_RANGE_BITS << TASK_RANGE_BITS;
 }
 
-//  Returns true when all brokers of the cluster can read a kind of record. Ask before
-//  writing a kind that was added after the first version.
+//  Returns true when all brokers of the cluster have a version of record_table.h. The
+//  number of a kind is the version that introduced it.
 
 static inline bool
-core_may_write (const core_t *core, record_kind_t kind)
+core_may_write (const core_t *core, uint64_t version)
 {
-    return core->records == 0 || (uint64_t) kind <= core->records;
+    return core->records == 0 || version <= core->records;
 }
 
 //  Returns the number of unique keys that tasks hold, and of reserved keys. A key that is

@@ -38,7 +38,7 @@ task_input (const core_t *core, const task_t *task)
 static inline bool
 task_meta_may (const core_t *core)
 {
-    return core->records == 0 || core->records >= RECORD_TIMETABLE_META;
+    return core_may_write (core, RECORD_TIMETABLE_META);
 }
 
 //  Returns true if reading the metadata of a task needs no access to the disk.

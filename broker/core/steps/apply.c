@@ -8,12 +8,11 @@
 #include "broker/core/apply/apply_place.h"
 
 const char *
-apply_step_check (const record_t *record)
+apply_step_check (const record_step_t *record)
 {
-    uint64_t kind = record->state & ~(uint64_t) STEP_PROGRESS;
-    if (record->kind != RECORD_STEP)
-        return NULL;
-    if (!stint_wire_name_valid (record->name) || record->by.size > STINT_GROUP_MAX)
+    uint64_t kind = record->kind & ~(uint64_t) STEP_PROGRESS;
+
+    if (!stint_wire_name_valid (record->name) || record->awaited.size > STINT_GROUP_MAX)
         return "it has a step with an invalid name";
     if (kind == STEP_ASKED || kind >= STEP_KINDS || record->number == 0
         || record->number > UINT32_MAX - 1)
@@ -71,7 +70,7 @@ s_take (core_t *core, uint32_t slot)
 }
 
 const char *
-apply_step (core_t *core, const record_t *record)
+apply_step (core_t *core, const record_step_t *record)
 {
     steps_t *steps = &core->steps;
     uint32_t slot = steps_ensure_record (steps, record);
@@ -80,23 +79,24 @@ apply_step (core_t *core, const record_t *record)
     const step_t *step = steps_row (steps, slot);
     const step_task_t *entry = &steps->tasks.pool [step->owner];
     uint64_t before = entry->bytes;
-    const uint8_t *end = record->payload.data + record->payload.size;
-    journal_place_t place = record_place (
-        record, (stint_bytes_t){record->name.data, (size_t) (end - record->name.data)});
+    const uint8_t *end = record->value.data + record->value.size;
+    journal_place_t place =
+        record_place (&record->head, (stint_bytes_t){record->name.data,
+                                                     (size_t) (end - record->name.data)});
     if (step->place.block)
         journal_drop (core->journal, step->place);
     journal_hold (core->journal, place);
     steps_record (steps, slot, record, place);
     s_count (core, entry, entry->bytes - before);
-    if (record->further)
-        s_take (core, steps_message_at (steps, record->id, record->further));
+    if (record->taken)
+        s_take (core, steps_message_at (steps, record->id, record->taken));
     uint32_t batch = batches_find (&core->batches, record->batch);
     if (batch)
         row_batch (core, batch)->parent = record->id;
     uint32_t task = tasks_find (&core->tasks, record->id);
     if (task)
         apply_steps_join (core, task);
-    if (task && record->state & STEP_PROGRESS) {
+    if (task && record->kind & STEP_PROGRESS) {
         retrying_remove (core, task);
         row_task (core, task)->failures = 0;
     }
@@ -121,14 +121,14 @@ s_remove_from (core_t *core, uint32_t slot, uint64_t number)
 }
 
 const char *
-apply_steps_gone (core_t *core, const record_t *record)
+apply_steps_gone (core_t *core, const record_steps_gone_t *record)
 {
     const steps_t *steps = &core->steps;
     uint32_t slot = steps_find (steps, record->id, record->name);
     if (record->name.size == 0) {
         uint32_t open = steps_of (steps, record->id)->open.head;
-        s_remove_from (core, steps_of (steps, record->id)->steps.head, record->number);
-        s_remove_from (core, open, record->number);
+        s_remove_from (core, steps_of (steps, record->id)->steps.head, record->from);
+        s_remove_from (core, open, record->from);
     }
     else if (slot)
         s_remove (core, slot);
@@ -136,7 +136,7 @@ apply_steps_gone (core_t *core, const record_t *record)
 }
 
 const char *
-apply_waiting (core_t *core, const record_t *record)
+apply_waiting (core_t *core, const record_waiting_t *record)
 {
     task_t *pool = core->tasks.tasks.pool;
     uint32_t slot = tasks_find (&core->tasks, record->id);
@@ -172,7 +172,7 @@ apply_waiting (core_t *core, const record_t *record)
 void
 apply_no_steps (core_t *core, uint64_t task)
 {
-    apply_steps_gone (core, &(record_t){.kind = RECORD_STEPS_GONE, .id = task});
+    apply_steps_gone (core, &RECORD (STEPS_GONE, .id = task));
 }
 
 void

@@ -7,11 +7,13 @@
 #include "broker/core/apply/apply_table.h"
 
 //  Returns an error message for the record of a step that the broker never writes.
-const char *apply_step_check (const record_t *record);
+const char *apply_step_check (const record_step_t *record);
 
 //  Apply the record of a step or message, of the removal of steps, and of a task that waits
 //  until a time without a worker.
-apply_fn apply_step, apply_steps_gone, apply_waiting;
+const char *apply_step (core_t *core, const record_step_t *record);
+const char *apply_steps_gone (core_t *core, const record_steps_gone_t *record);
+const char *apply_waiting (core_t *core, const record_waiting_t *record);
 
 //  Connects a task with its steps, which may have come before it in a recovery. Their bytes
 //  count for the task's group, and for its account while it is unfinished. So call this

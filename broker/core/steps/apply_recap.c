@@ -16,13 +16,13 @@ apply_no_recap (core_t *core, task_t *task)
 }
 
 const char *
-apply_recap (core_t *core, task_t *task, const record_t *record)
+apply_recap (core_t *core, task_t *task, const record_t *record, stint_bytes_t packed)
 {
     if (task->recap)
         apply_no_recap (core, task);
-    if (record->recap.size == 0)
+    if (packed.size == 0)
         return NULL;
-    stint_reader_t reader = stint_reader_of (record->recap);
+    stint_reader_t reader = stint_reader_of (packed);
     int64_t at = stint_read_signed (&reader);
     uint64_t last = stint_read_number (&reader);
     stint_bytes_t payload = stint_read_bytes (&reader);
@@ -34,7 +34,7 @@ apply_recap (core_t *core, task_t *task, const record_t *record)
     recap_t *recap = &recaps->rows.pool [slot];
     recap->at = at;
     recap->last = (uint32_t) last;
-    recap->place = record_place (record, record->recap);
+    recap->place = record_place (record, packed);
     recap->payload = record_place (record, payload);
     recap_ages_push (&recaps->ages, recaps->rows.pool, slot);
     journal_hold (core->journal, recap->place);
@@ -44,7 +44,7 @@ apply_recap (core_t *core, task_t *task, const record_t *record)
 }
 
 const char *
-apply_recaps_gone (core_t *core, const record_t *record)
+apply_recaps_gone (core_t *core, const record_recaps_gone_t *record)
 {
     const recaps_t *recaps = &core->recaps;
     while (recaps->ages.count > 0) {

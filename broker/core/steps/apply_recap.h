@@ -6,14 +6,15 @@
 
 #include "broker/core/apply/apply_table.h"
 
-//  Replaces the recap of a task by that of a record, which may have none. Returns null, or
+//  Replaces the recap of a task by one in a record, which may be empty. Returns null, or
 //  an error message.
-const char *apply_recap (core_t *core, task_t *task, const record_t *record);
+const char *apply_recap (core_t *core, task_t *task, const record_t *record,
+                         stint_bytes_t packed);
 
 //  Deletes the recap of a task that has one.
 void apply_no_recap (core_t *core, task_t *task);
 
 //  Deletes the recaps of all tasks that have succeeded up to the time of the record.
-apply_fn apply_recaps_gone;
+const char *apply_recaps_gone (core_t *core, const record_recaps_gone_t *record);
 
 #endif

@@ -28,7 +28,7 @@ s_exceeds_quota (const core_t *core, const step_ask_t *ask, bool may_wait, effec
 static void
 s_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind)
 {
-    record_t record = {.kind = RECORD_STEP};
+    record_step_t record = RECORD (STEP);
     ask_record (core, now, ask, kind, &record);
 }
 
@@ -40,8 +40,7 @@ s_forget_wait (core_t *core, step_ask_t *ask)
 {
     steps_use (&core->steps, ask->step, ask->use, ask->fence);
     children_cancel (core, steps_row (&core->steps, ask->step));
-    apply_now (core,
-               &(record_t){.kind = RECORD_STEPS_GONE, .id = ask->id, .name = ask->name});
+    apply_now (core, &RECORD (STEPS_GONE, .id = ask->id, .name = ask->name).head);
     ask->step = steps_ensure (&core->steps, ask->id, ask->name);
     apply_steps_join (core, ask->task);
     steps_of (&core->steps, ask->id)->fence = ask->fence;
@@ -56,7 +55,7 @@ s_back_off (core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
     const step_t *step = steps_row (&core->steps, ask->step);
     ask_adopt (core, ask);
     if (step->until > 0 && step->until <= now) {
-        record_t record = step_describe (core, step);
+        record_step_t record = step_describe (core, step);
         record.until = 0;
         step_rewrite (core, step, &record);
     }
@@ -96,7 +95,8 @@ static void
 s_record_outcome (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind)
 {
     step_t *step = steps_row (&core->steps, ask->step);
-    record_t record = {.position = kind == STEP_FAILED ? ask->try : step_failures (step) };
+    record_step_t record =
+        RECORD (STEP, .failures = kind == STEP_FAILED ? ask->try : step_failures (step));
     if (step_is_joined (step) && kind == STEP_RESULT) {
         record.number = step->number;
         record.until = step->until;
@@ -138,7 +138,7 @@ static void
 s_count_try (core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
-    record_t record = {.position = ask->try};
+    record_step_t record = RECORD (STEP, .failures = ask->try);
     record.until = ask->delay > 0 ? now + (int64_t) ask->delay : 0;
     if (!step_is_outcome (step->kind) && ask->try > step_failures (step))
         ask_record (core, now, ask, STEP_RETRIES, &record);
@@ -183,8 +183,7 @@ s_undo (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     const step_t *step = steps_row (&core->steps, ask->step);
     (void) now;
     if (step->kind == STEP_BEGUN && step->fence == ask->fence && step->use == ask->use)
-        apply_now (
-            core, &(record_t){.kind = RECORD_STEPS_GONE, .id = ask->id, .name = ask->name});
+        apply_now (core, &RECORD (STEPS_GONE, .id = ask->id, .name = ask->name).head);
     effects_accept (out);
 }
 
@@ -211,16 +210,16 @@ s_hash (stint_bytes_t value)
 //  Notes in the record of a checkpoint whether it differs from the start of the attempt.
 
 static void
-s_compare (const core_t *core, const step_ask_t *ask, record_t *record)
+s_compare (const core_t *core, const step_ask_t *ask, record_step_t *record)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
     if (step->kind != STEP_CHECKPOINT)
         return;
-    record->position = step->changer == step_changer (ask->fence)
-                           ? step->start
-                           : s_hash (task_fetch (core, step_value (step)));
-    if (record->position != s_hash (ask->value))
-        record->until = (int64_t) step_changer (ask->fence);
+    record->start = step->changer == step_changer (ask->fence)
+                        ? step->start
+                        : s_hash (task_fetch (core, step_value (step)));
+    if (record->start != s_hash (ask->value))
+        record->changer = (int64_t) step_changer (ask->fence);
 }
 
 static void
@@ -229,7 +228,7 @@ s_write_value (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     if (ask->step && steps_row (&core->steps, ask->step)->kind != STEP_CHECKPOINT)
         effects_refuse (out, "invalid", "a step of the task has this name");
     else if (ask->step || ask_add (core, ask, out)) {
-        record_t record = {.kind = RECORD_STEP};
+        record_step_t record = RECORD (STEP);
         s_compare (core, ask, &record);
         ask_record (core, now, ask, STEP_CHECKPOINT, &record);
         effects_accept (out);

@@ -142,9 +142,9 @@ ask_adopt (core_t *core, const step_ask_t *ask)
     const step_t *step = steps_row (&core->steps, ask->step);
     if (step->fence == ask->fence && step->use)
         return;
-    record_t record = step_describe (core, step);
+    record_step_t record = step_describe (core, step);
     record.fence = ask->fence;
-    record.sequence = ask->use;
+    record.use = ask->use;
     step_rewrite (core, step, &record);
 }
 
@@ -202,7 +202,7 @@ s_note_skipped (core_t *core, const step_ask_t *ask)
 
 void
 ask_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
-            record_t *record)
+            record_step_t *record)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
     bool first = !step->place.block || (step->kind == STEP_RETRIES && kind == STEP_RESULT);
@@ -211,17 +211,16 @@ ask_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
     if (first)
         s_note_skipped (core, ask);
     s_note_allowed (core, ask);
-    record->kind = RECORD_STEP;
     record->id = ask->id;
     record->fence = ask->fence;
-    record->sequence = ask->use;
+    record->use = ask->use;
     if (!record->number)
         record->number = steps_next (&core->steps, ask->id);
-    record->state = kind | (first && s_advances (core, ask) ? STEP_PROGRESS : 0);
+    record->kind = kind | (first && s_advances (core, ask) ? STEP_PROGRESS : 0);
     record->at = now;
     record->name = ask->name;
-    record->payload = ask->value;
-    apply_now (core, record);
+    record->value = ask->value;
+    apply_now (core, &record->head);
     steps_of (&core->steps, ask->id)->recorded |= first;
 }
 

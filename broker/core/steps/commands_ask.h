@@ -61,7 +61,7 @@ bool ask_may_open (const core_t *core, const step_ask_t *ask, effects_t *out);
 //  Writes the record of a step with the value of the message. The caller may set further
 //  members of the record before.
 void ask_record (core_t *core, int64_t now, const step_ask_t *ask, step_kind_t kind,
-                 record_t *record);
+                 record_step_t *record);
 
 //  Makes room for a step that nothing is known of. Refuses it when there is none.
 bool ask_add (core_t *core, step_ask_t *ask, effects_t *out);

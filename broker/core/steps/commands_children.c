@@ -18,8 +18,8 @@ static void
 s_record_batch (core_t *core, int64_t at, step_ask_t *ask, step_kind_t kind, uint32_t batch)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
-    record_t record = {.batch = row_batch (core, batch)->id};
-    record.position = step->of_batch ? step->sum : (uint32_t) ask->sum;
+    record_step_t record = RECORD (STEP, .batch = row_batch (core, batch)->id);
+    record.sum = step->of_batch ? step->sum : (uint32_t) ask->sum;
     record.until = kind == STEP_CHILDREN ? 0 : STEPS_NEVER;
     ask->value = stint_bytes_of (row_batch (core, batch)->name);
     ask_record (core, at, ask, kind, &record);

@@ -24,7 +24,7 @@ static const char *
 s_decide (const core_t *core, int64_t now, const step_ask_t *ask, int64_t *until)
 {
     cron_t cron;
-    record_t line = {.name = ask->name, .result = ask->line};
+    record_timetable_t line = RECORD (TIMETABLE, .name = ask->name, .line = ask->line);
     line.zone = ask->zone;
     line.rule = ask->rule;
     *until = STEPS_NEVER;
@@ -76,13 +76,13 @@ s_copy (core_t *core, uint32_t message, stint_bytes_t *value)
 static void
 s_finish (core_t *core, int64_t now, step_ask_t *ask, uint32_t message, effects_t *out)
 {
-    record_t record = {.kind = RECORD_STEP};
+    record_step_t record = RECORD (STEP);
     if (message && !s_copy (core, message, &ask->value)) {
         effects_full (out, "the message cannot be read from the disk now");
         return;
     }
     if (message)
-        record.further = steps_row (&core->steps, message)->number;
+        record.taken = steps_row (&core->steps, message)->number;
     ask_record (core, now, ask, STEP_RESULT, &record);
     ask_tell (core, ask, STINT_DONE, out);
 }
@@ -98,7 +98,7 @@ s_is_known (const step_t *step)
 void
 ask_wait (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
-    record_t record = {.by = ask->event};
+    record_step_t record = RECORD (STEP, .awaited = ask->event);
     const char *fault = s_decide (core, now, ask, &record.until);
     if (fault) {
         effects_refuse (out, "invalid", fault);
@@ -163,7 +163,7 @@ s_has_time_of (const core_t *core, const step_t *step, stint_bytes_t name)
 //  error message.
 
 static const char *
-s_decide_cases (core_t *core, int64_t since, step_ask_t *ask, record_t *record)
+s_decide_cases (core_t *core, int64_t since, step_ask_t *ask, record_step_t *record)
 {
     stint_bytes_t messages [STEPS_CASES], names [STEPS_CASES], earliest = {NULL, 0};
     const step_t *step = steps_row (&core->steps, ask->step);
@@ -199,7 +199,7 @@ s_decide_cases (core_t *core, int64_t since, step_ask_t *ask, record_t *record)
     s_write_line (&core->state, names, count);
     s_write_line (&core->state, &earliest, 1);
     ask->value = stint_writer_bytes (&core->state);
-    record->by = stint_bytes_of (count > 0 ? STEP_OF_CASES : "");
+    record->awaited = stint_bytes_of (count > 0 ? STEP_OF_CASES : "");
     return NULL;
 }
 
@@ -217,12 +217,13 @@ ask_watch (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     bool known = s_is_known (step);
     bool polls = known && step->fence == ask->fence && step->use;
     int64_t since = known ? step->at : now;
-    record_t record = {.by = ask->event, .number = known ? step->number : 0};
+    record_step_t record =
+        RECORD (STEP, .awaited = ask->event, .number = known ? step->number : 0);
     //  A race may be won before its loser is opened, which only the program can know
     uint32_t last = steps_of (&core->steps, ask->id)->outcome;
-    record.position = ask->after < last ? ask->after : last;
+    record.behind = ask->after < last ? ask->after : last;
     if (known)
-        record.position = step->behind;
+        record.behind = step->behind;
     const char *fault = ask->cases.size > 0 ? s_decide_cases (core, since, ask, &record)
                                             : s_decide (core, since, ask, &record.until);
     if (fault) {
@@ -244,8 +245,8 @@ ask_abandon (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
     if (step_waits (step) && step->kind != STEP_WAITS) {
-        record_t record = step_describe (core, step);
-        record.sequence = 0;
+        record_step_t record = step_describe (core, step);
+        record.use = 0;
         step_rewrite (core, step, &record);
     }
     ask_tell_state (core, now, ask, out);
@@ -319,11 +320,11 @@ s_wakes (const core_t *core, int64_t now, const step_ask_t *ask)
 
 static bool
 s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask,
-                 const record_t *record, effects_t *out)
+                 const record_step_t *record, effects_t *out)
 {
     return out->asker && out->asker->max_bytes
            && quota_refuse_step (core, row_task (core, ask->task),
-                                 ask->name.size + record->by.size + ask->value.size, 0,
+                                 ask->name.size + record->unique.size + ask->value.size, 0,
                                  !s_wakes (core, now, ask), out);
 }
 
@@ -332,13 +333,14 @@ s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask,
 //  were sent, and so does a cluster in which such a broker can still become the leader.
 
 static bool
-s_is_repeated (const core_t *core, const right_t *asker, record_t *record, token_t *scoped)
+s_is_repeated (const core_t *core, const right_t *asker, record_step_t *record,
+               token_t *scoped)
 {
     if (steps_find_record (&core->steps, record))
         return true;
     if (!core_may_write (core, RECORD_TOKEN))
         return false;
-    record->by = token_of_message (scoped, asker, record->by);
+    record->unique = token_of_message (scoped, asker, record->unique);
     return steps_find_record (&core->steps, record) != 0;
 }
 
@@ -348,13 +350,13 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     const task_t *task = row_task (core, ask->task);
     const char *fault = s_refusal (core, ask);
     token_t scoped;
-    record_t record = {.kind = RECORD_STEP, .id = ask->id, .state = STEP_MESSAGE};
-    record.by = ask->unique;
-    record.sequence = ask->unique.size > 0;
+    record_step_t record = RECORD (STEP, .id = ask->id, .kind = STEP_MESSAGE);
+    record.unique = ask->unique;
+    record.keyed = ask->unique.size > 0;
     record.number = steps_next (&core->steps, ask->id);
     record.at = now;
     record.name = ask->name;
-    record.payload = ask->value;
+    record.value = ask->value;
     if (task->state == STINT_DONE || task->state == STINT_CANCELLED)
         effects_refuse (out, "ended", "the task has ended, and takes no messages");
     else if (fault)
@@ -368,7 +370,7 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     else if (!steps_ensure_record (&core->steps, &record))
         effects_full (out, stint_full_text (STINT_FULL_STEPS));
     else {
-        apply_now (core, &record);
+        apply_now (core, &record.head);
         if (wait_holds (core, ask->task))
             wait_renew (core, now, ask->task);
         effects_accept (out);

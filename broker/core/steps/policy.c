@@ -74,7 +74,7 @@ children_pass (const core_t *core, uint32_t batch, uint32_t group)
 }
 
 static bool
-s_has_order (const record_t *push, const char *order)
+s_has_order (const record_pushed_t *push, const char *order)
 {
     for (uint32_t index = 0; index < push->item_count; index++) {
         bool own = push->tasks && push->tasks [index].own;
@@ -86,7 +86,7 @@ s_has_order (const record_t *push, const char *order)
 
 bool
 children_wait_for_parent (const core_t *core, uint32_t batch, uint32_t group,
-                          const record_t *push)
+                          const record_pushed_t *push)
 {
     for (uint32_t slot = children_parent (core, batch); slot; slot = s_above (core, slot)) {
         const task_t *task = row_task (core, slot);
@@ -104,10 +104,10 @@ children_wait_for_parent (const core_t *core, uint32_t batch, uint32_t group,
 void
 children_set_flags (core_t *core, uint32_t batch, uint32_t flags)
 {
-    record_t record = {.kind = RECORD_KEPT_BATCH};
+    record_kept_batch_t record = RECORD (KEPT_BATCH);
     batches_describe (&core->batches, batch, &record);
-    record.state = flags;
-    apply_now (core, &record);
+    record.flags = flags;
+    apply_now (core, &record.head);
 }
 
 //  Marks the batch as if too many of its tasks were dead: core_abort then cancels the
@@ -277,11 +277,9 @@ wait_renew (core_t *core, int64_t now, uint32_t slot)
                        : steps_wake (&core->steps, task->id, task->fence);
     bool due = wake <= now;
     if (task->state != STINT_DELAYED || (due ? task->until > now : task->until != wake))
-        apply_now (core, &(record_t){.kind = RECORD_WAITING,
-                                     .id = task->id,
-                                     .fence = task->fence,
-                                     .at = now,
-                                     .until = due ? now : wake});
+        apply_now (core, &RECORD (WAITING, .id = task->id, .fence = task->fence, .at = now,
+                                  .until = due ? now : wake)
+                              .head);
     s_wait_tally (core, now, slot);
 }
 
@@ -296,7 +294,7 @@ s_note_end (core_t *core, int64_t now, const batch_t *batch)
         step = &pool [step->node.next];
     if (step->kind != STEP_WATCHED || step->until < STEPS_NEVER || !core->fetch)
         return;
-    record_t record = step_describe (core, step);
+    record_step_t record = step_describe (core, step);
     record.until = now;
     step_rewrite (core, step, &record);
 }
@@ -341,10 +339,9 @@ leave_is_suspended (const core_t *core, const task_t *task)
 }
 
 static bool
-s_mark_end (core_t *core, int64_t now, const task_t *task, record_t *record)
+s_mark_end (core_t *core, int64_t now, const task_t *task, record_step_t *record)
 {
-    record->kind = RECORD_STEP;
-    record->state = STEP_LEFT;
+    record->kind = STEP_LEFT;
     record->id = task->id;
     record->fence = task->fence;
     record->number = steps_next (&core->steps, task->id);
@@ -352,14 +349,14 @@ s_mark_end (core_t *core, int64_t now, const task_t *task, record_t *record)
     record->at = now;
     if (!steps_ensure_record (&core->steps, record))
         return false;
-    apply_now (core, record);
+    apply_now (core, &record->head);
     return true;
 }
 
 bool
 leave_suspend (core_t *core, int64_t now, const task_t *task, int64_t until)
 {
-    return s_mark_end (core, now, task, &(record_t){.until = until});
+    return s_mark_end (core, now, task, &RECORD (STEP, .until = until));
 }
 
 void
@@ -373,8 +370,8 @@ leave_note_progress (core_t *core, const task_t *task)
         slot = pool [slot].node.next;
     if (!slot)
         return;
-    record_t record = step_describe (core, &pool [slot]);
-    record.state |= STEP_PROGRESS;
+    record_step_t record = step_describe (core, &pool [slot]);
+    record.kind |= STEP_PROGRESS;
     step_rewrite (core, &pool [slot], &record);
 }
 
@@ -386,7 +383,7 @@ leave_note_failure (core_t *core, int64_t now, const task_t *task, stint_bytes_t
     const step_t *step = steps_row (
         &core->steps, steps_find (&core->steps, task->id, step_split (&text, ':')));
     return step->kind == STEP_FAILED
-           && s_mark_end (core, now, task, &(record_t){.position = step->number});
+           && s_mark_end (core, now, task, &RECORD (STEP, .fatal = step->number));
 }
 
 void
@@ -396,11 +393,11 @@ leave_discard_failures (core_t *core, const task_t *task, stint_bytes_t text)
         || !word_is (step_split (&text, ' '), "step"))
         return;
     for (stint_bytes_t names = step_split (&text, ':'); names.size > 0;) {
-        record_t gone = {
-            .kind = RECORD_STEPS_GONE, .id = task->id, .name = step_split (&names, ' ')};
+        record_steps_gone_t gone =
+            RECORD (STEPS_GONE, .id = task->id, .name = step_split (&names, ' '));
         uint32_t slot = steps_find (&core->steps, task->id, gone.name);
         if (steps_row (&core->steps, slot)->kind == STEP_FAILED)
-            apply_now (core, &gone);
+            apply_now (core, &gone.head);
     }
 }
 
@@ -447,9 +444,8 @@ rewind_failure (core_t *core, const task_t *task)
     if (!step || rewind_is_needed (core, task))
         return;
     word_copy (name, sizeof name, task_fetch (core, step_name (step)));
-    apply_now (core, &(record_t){.kind = RECORD_STEPS_GONE,
-                                 .id = task->id,
-                                 .name = stint_bytes_of (name)});
+    apply_now (core,
+               &RECORD (STEPS_GONE, .id = task->id, .name = stint_bytes_of (name)).head);
 }
 
 bool
@@ -461,21 +457,18 @@ rewind_has_step (const core_t *core, const task_t *task, stint_bytes_t name)
 
 //  Returns the record that a person has decided about the steps of a task in this life.
 
-static record_t
+static record_step_t
 s_decision (const core_t *core, const task_t *task)
 {
-    return (record_t){.kind = RECORD_STEP,
-                      .id = task->id,
-                      .state = STEP_DECIDED,
-                      .fence = core->life.fence,
-                      .number = steps_next (&core->steps, task->id),
-                      .name = stint_bytes_of ("retry")};
+    return RECORD (STEP, .id = task->id, .kind = STEP_DECIDED, .fence = core->life.fence,
+                   .number = steps_next (&core->steps, task->id),
+                   .name = stint_bytes_of ("retry"));
 }
 
 static const step_t *
 s_decided (const core_t *core, const task_t *task)
 {
-    record_t record = s_decision (core, task);
+    record_step_t record = s_decision (core, task);
     return steps_row (&core->steps, steps_find_record (&core->steps, &record));
 }
 
@@ -506,15 +499,15 @@ rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name, ui
 {
     const step_t *step =
         steps_row (&core->steps, steps_find (&core->steps, task->id, name));
-    record_t gone = {.kind = RECORD_STEPS_GONE, .id = task->id, .number = step->number};
+    record_steps_gone_t gone = RECORD (STEPS_GONE, .id = task->id, .from = step->number);
     if (step->kind != STEP_CLEANED) {
-        apply_now (core, &gone);
-        record_t decision = s_decision (core, task);
+        apply_now (core, &gone.head);
+        record_step_t decision = s_decision (core, task);
         decision.at = now;
-        decision.sequence = use;
+        decision.use = use;
         bool matters = use || task->id < life_first_id (core);
         if (matters && steps_ensure_record (&core->steps, &decision))
-            apply_now (core, &decision);
+            apply_now (core, &decision.head);
     }
     uint32_t mark = clean_up_find (core, task);
     if (!mark)
@@ -522,7 +515,7 @@ rewind_to (core_t *core, int64_t now, const task_t *task, stint_bytes_t name, ui
     stint_words_t words = {.size = 0};
     s_write_mark (steps_row (&core->steps, mark), &words);
     gone.name = stint_bytes_of (words.text);
-    apply_now (core, &gone);
+    apply_now (core, &gone.head);
 }
 
 void

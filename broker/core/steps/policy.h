@@ -33,7 +33,7 @@ bool children_pass (const core_t *core, uint32_t batch, uint32_t group);
 //  Returns true when a push has children that would wait for ever, behind a task above them
 //  with the same order.
 bool children_wait_for_parent (const core_t *core, uint32_t batch, uint32_t group,
-                               const record_t *push);
+                               const record_pushed_t *push);
 
 //  Records the state flags of a batch.
 void children_set_flags (core_t *core, uint32_t batch, uint32_t flags);

@@ -52,29 +52,29 @@ s_read_time (s_rows_t *rows)
 //  invalid row, which makes the reader bad.
 
 static bool
-s_next (s_rows_t *rows, record_t *record)
+s_next (s_rows_t *rows, record_step_t *record)
 {
     stint_reader_t *reader = &rows->reader;
     if (reader->bad || reader->at == reader->end)
         return false;
     uint32_t values = stint_read_array (reader);
-    *record = (record_t){.kind = RECORD_STEP, .fence = FOREIGN_FENCE};
-    record->state = stint_read_number (reader);
+    *record = RECORD (STEP, .fence = FOREIGN_FENCE);
+    record->kind = stint_read_number (reader);
     record->number = stint_read_number (reader);
-    record->sequence = stint_read_number (reader) > 0;
+    record->use = stint_read_number (reader) > 0;
     record->at = s_read_time (rows);
     record->until = s_read_time (rows);
-    record->position = stint_read_number (reader);
+    record->sum = stint_read_number (reader);
     record->name = stint_read_bytes (reader);
-    record->by = stint_read_bytes (reader);
-    record->payload = stint_read_bytes (reader);
+    record->awaited = stint_read_bytes (reader);
+    record->value = stint_read_bytes (reader);
     reader->bad = reader->bad || values != STEP_IMPORT_VALUES || record->number > INT32_MAX
-                  || !step_import_takes (record->state) || apply_step_check (record);
+                  || !step_import_takes (record->kind) || apply_step_check (record);
     return !reader->bad;
 }
 
 const char *
-step_import_check (const core_t *core, const record_t *push, step_import_t *steps)
+step_import_check (const core_t *core, const record_pushed_t *push, step_import_t *steps)
 {
     size_t bytes = 0;
     for (uint32_t index = 0; index < push->item_count; index++) {
@@ -87,8 +87,8 @@ step_import_check (const core_t *core, const record_t *push, step_import_t *step
             return "one push has more than 8 MiB of steps";
         s_rows_t rows = s_open (core, push->tasks [index].steps);
         uint32_t open = 0;
-        for (record_t record; s_next (&rows, &record); steps->count++)
-            open += step_is_open ((uint8_t) record.state);
+        for (record_step_t record; s_next (&rows, &record); steps->count++)
+            open += step_is_open ((uint8_t) record.kind);
         if (rows.reader.bad)
             return s_invalid;
         if (steps->count - open > STEPS_OF_TASK || open > 2 * STEPS_MESSAGES)
@@ -112,20 +112,20 @@ step_import_full (const core_t *core, const step_import_t *steps)
 }
 
 void
-step_import_push (core_t *core, record_t *push, const step_import_t *steps)
+step_import_push (core_t *core, record_pushed_t *push, const step_import_t *steps)
 {
     uint32_t count = push->item_count;
     journal_begin (core->journal, record_items_bound (push) + steps->journal_bytes
                                       + (size_t) 2 * RECORD_FIELDS_MAX);
-    apply_now (core, push);
+    apply_now (core, &push->head);
     for (uint32_t index = 0; index < count; index++) {
         if (push->tasks [index].steps.size == 0)
             continue;
         s_rows_t rows = s_open (core, push->tasks [index].steps);
-        for (record_t record; s_next (&rows, &record);) {
+        for (record_step_t record; s_next (&rows, &record);) {
             record.id = push->id + index;
             if (!steps_find_record (&core->steps, &record))
-                apply_now (core, &record);
+                apply_now (core, &record.head);
         }
     }
 }

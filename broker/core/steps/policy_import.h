@@ -30,13 +30,13 @@ bool step_import_takes (uint64_t kind);
 
 //  Checks and counts the steps in the parsed tasks of a push. Returns null, or an error
 //  message.
-const char *step_import_check (const core_t *core, const record_t *push,
+const char *step_import_check (const core_t *core, const record_pushed_t *push,
                                step_import_t *steps);
 
 //  Returns null when the table has room for the steps; otherwise an error message.
 const char *step_import_full (const core_t *core, const step_import_t *steps);
 
 //  Records a push and its steps in one block, so that a crash loses both or none.
-void step_import_push (core_t *core, record_t *push, const step_import_t *steps);
+void step_import_push (core_t *core, record_pushed_t *push, const step_import_t *steps);
 
 #endif

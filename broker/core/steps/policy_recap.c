@@ -36,6 +36,6 @@ recap_evict (core_t *core, int64_t now)
         return false;
     int64_t oldest = recaps->rows.pool [recaps->ages.slots [0]].at;
     int64_t span = now > oldest ? (now - oldest) / EVICT_SHARE : 0;
-    apply_now (core, &(record_t){.kind = RECORD_RECAPS_GONE, .at = oldest + span});
+    apply_now (core, &RECORD (RECAPS_GONE, .at = oldest + span).head);
     return true;
 }

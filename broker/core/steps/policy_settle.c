@@ -35,34 +35,28 @@ step_awaited (const core_t *core, const step_t *step)
     return step->of_cases ? step_split (&bytes, '\n') : s_by (step, bytes.data);
 }
 
-record_t
+record_step_t
 step_describe (const core_t *core, const step_t *step)
 {
-    return (record_t){.kind = RECORD_STEP,
-                      .id = core->steps.tasks.pool [step->owner].id,
-                      .fence = step->fence,
-                      .sequence = step->use,
-                      .number = step->number,
-                      .state = step->kind,
-                      .at = step->at,
-                      .until = step->until,
-                      .batch = step->of_batch ? step->word : 0,
-                      .position = step->sum};
+    return RECORD (STEP, .id = core->steps.tasks.pool [step->owner].id,
+                   .fence = step->fence, .use = step->use, .number = step->number,
+                   .kind = step->kind, .at = step->at, .until = step->until,
+                   .batch = step->of_batch ? step->word : 0, .sum = step->sum);
 }
 
 //  Texts are copied before they are recorded, because a record may move their block.
 
 void
-step_rewrite (core_t *core, const step_t *step, record_t *record)
+step_rewrite (core_t *core, const step_t *step, record_step_t *record)
 {
     stint_writer_t copy = {NULL, 0, 0};
     assert (core->fetch);
     stint_write_raw (&copy, task_fetch (core, step->place));
     stint_bytes_t bytes = stint_writer_bytes (&copy);
     record->name = (stint_bytes_t){bytes.data, step->name_size};
-    record->by = s_by (step, bytes.data);
-    record->payload = stint_text_skip (bytes, step->value_at);
-    apply_now (core, record);
+    record->awaited = s_by (step, bytes.data);
+    record->value = stint_text_skip (bytes, step->value_at);
+    apply_now (core, &record->head);
     stint_writer_clear (&copy);
 }
 
@@ -157,21 +151,21 @@ static void
 s_settle (core_t *core, int64_t now, const s_end_t *end)
 {
     stint_writer_t copy = {NULL, 0, 0};
-    record_t record = step_describe (core, end->wait);
+    record_step_t record = step_describe (core, end->wait);
     record.number = steps_next (&core->steps, record.id);
     record.until = end->at > 0 ? end->at : 1;
-    record.state = STEP_CHILDREN;
+    record.kind = STEP_CHILDREN;
     if (!end->wait->of_batch) {
-        record.state = STEP_RESULT;
+        record.kind = STEP_RESULT;
         record.at = now;
-        record.position = 0;
-        record.further = end->message ? end->message->number : 0;
+        record.sum = 0;
+        record.taken = end->message ? end->message->number : 0;
     }
     stint_write_raw (&copy, task_fetch (core, step_name (end->wait)));
     s_append_result (core, end, &copy);
     record.name = (stint_bytes_t){copy.data, end->wait->name_size};
-    record.payload = stint_text_skip (stint_writer_bytes (&copy), record.name.size);
-    apply_now (core, &record);
+    record.value = stint_text_skip (stint_writer_bytes (&copy), record.name.size);
+    apply_now (core, &record.head);
     stint_writer_clear (&copy);
 }
 

@@ -23,8 +23,8 @@ stint_bytes_t step_awaited (const core_t *core, const step_t *step);
 
 //  Returns the record of a step without its texts, for the caller to change. step_rewrite
 //  adds the name, the awaited message and the value, and writes it.
-record_t step_describe (const core_t *core, const step_t *step);
-void step_rewrite (core_t *core, const step_t *step, record_t *record);
+record_step_t step_describe (const core_t *core, const step_t *step);
+void step_rewrite (core_t *core, const step_t *step, record_step_t *record);
 
 //  Returns when a STEP_WATCHED ends or has ended, as far as is known now.
 int64_t settle_time (const core_t *core, int64_t now, const step_t *wait);

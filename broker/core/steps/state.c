@@ -43,9 +43,9 @@ s_key (const steps_t *self, uint64_t task, uint64_t kind, stint_bytes_t name)
 }
 
 static uint64_t
-s_key_of (const steps_t *self, const record_t *record)
+s_key_of (const steps_t *self, const record_step_t *record)
 {
-    uint64_t kind = record->state & ~(uint64_t) STEP_PROGRESS;
+    uint64_t kind = record->kind & ~(uint64_t) STEP_PROGRESS;
     const stint_bytes_t number = {(const uint8_t *) &record->number, sizeof record->number};
     if (kind == STEP_DECIDED)
         return s_key (self, record->id, OF_NUMBER, stint_bytes_of (""));
@@ -53,8 +53,8 @@ s_key_of (const steps_t *self, const record_t *record)
         return s_key (self, record->id, OF_NUMBER, stint_bytes_of (LEFT_NAME));
     if (kind != STEP_MESSAGE && kind != STEP_TAKEN)
         return s_key (self, record->id, OF_STEP, record->name);
-    return record->by.size > 0 ? s_key (self, record->id, OF_UNIQUE, record->by)
-                               : s_key (self, record->id, OF_NUMBER, number);
+    return record->unique.size > 0 ? s_key (self, record->id, OF_UNIQUE, record->unique)
+                                   : s_key (self, record->id, OF_NUMBER, number);
 }
 
 static uint32_t
@@ -64,7 +64,7 @@ s_find (const steps_t *self, uint64_t key)
 }
 
 uint32_t
-steps_find_record (const steps_t *self, const record_t *record)
+steps_find_record (const steps_t *self, const record_step_t *record)
 {
     return s_find (self, s_key_of (self, record));
 }
@@ -104,7 +104,7 @@ s_ensure (steps_t *self, uint64_t task, uint64_t key)
 }
 
 uint32_t
-steps_ensure_record (steps_t *self, const record_t *record)
+steps_ensure_record (steps_t *self, const record_step_t *record)
 {
     return s_ensure (self, record->id, s_key_of (self, record));
 }
@@ -153,10 +153,11 @@ steps_begin (steps_t *self, uint64_t task, uint64_t fence)
 }
 
 static uint32_t
-s_title (const steps_t *self, const record_t *record)
+s_title (const steps_t *self, const record_step_t *record)
 {
     uint64_t name = stint_index_text (record->name.data, record->name.size, self->salt);
-    return (uint32_t) stint_index_text (record->by.data, record->by.size, name) | 1;
+    return (uint32_t) stint_index_text (record->awaited.data, record->awaited.size, name)
+           | 1;
 }
 
 static void
@@ -183,36 +184,37 @@ s_count_begun (steps_t *self, const step_t *step, uint8_t kind)
 }
 
 void
-steps_record (steps_t *self, uint32_t slot, const record_t *record, journal_place_t place)
+steps_record (steps_t *self, uint32_t slot, const record_step_t *record,
+              journal_place_t place)
 {
     step_t *step = &self->steps.pool [slot];
     step_task_t *entry = &self->tasks.pool [step->owner];
-    uint8_t kind = (uint8_t) (record->state & ~(uint64_t) STEP_PROGRESS);
+    uint8_t kind = (uint8_t) (record->kind & ~(uint64_t) STEP_PROGRESS);
     bool waits = kind == STEP_WAITS || kind == STEP_WATCHED || kind == STEP_RETRIES;
-    stint_bytes_t message = waits ? record->by : record->name;
+    stint_bytes_t message = waits ? record->awaited : record->name;
     step_list_remove (s_list (entry, step->kind), self->steps.pool, slot);
     step_list_append (s_list (entry, kind), self->steps.pool, slot);
     entry->asked -= step->kind == STEP_ASKED;
     entry->bytes = entry->bytes + place.size - step->place.size;
     s_count_begun (self, step, kind);
     step->kind = kind;
-    steps_use (self, slot, record->sequence, record->fence);
+    steps_use (self, slot, record->use, record->fence);
     step->word = 0;
     if ((waits || kind == STEP_MESSAGE) && message.size > 0)
         step->word = s_key (self, record->id, OF_MESSAGE, message);
     self->parents = self->parents - step->of_batch + (record->batch > 0);
-    step->of_cases = kind == STEP_WATCHED && word_is (record->by, STEP_OF_CASES);
+    step->of_cases = kind == STEP_WATCHED && word_is (record->awaited, STEP_OF_CASES);
     step->title = waits ? s_title (self, record) : 0;
     step->of_batch = record->batch > 0;
     if (step->of_batch)
         step->word = record->batch;
-    step->sum = (uint32_t) record->position;
+    step->sum = (uint32_t) record->sum;
     step->at = record->at;
     step->until = record->until;
     step->number = (uint32_t) record->number;
     step->place = place;
     step->name_size = (uint8_t) record->name.size;
-    step->value_at = (uint8_t) (place.size - record->payload.size);
+    step->value_at = (uint8_t) (place.size - record->value.size);
     if (step->number >= self->steps.pool [entry->last].number)
         entry->last = slot;
     if (step_is_outcome (kind) || step_is_joined (step))

@@ -200,17 +200,17 @@ steps_row (const steps_t *self, uint32_t slot)
 }
 
 //  Return the slot of the step or message that a record is about, or 0. A step is
-//  identified by its name, a message by its unique key (`by`) or its number.
-uint32_t steps_find_record (const steps_t *self, const record_t *record);
+//  identified by its name, a message by its unique key or its number.
+uint32_t steps_find_record (const steps_t *self, const record_step_t *record);
 uint32_t steps_find (const steps_t *self, uint64_t task, stint_bytes_t name);
 
 //  Returns the slot of the step or message of a record, which is created if necessary, as
 //  STEP_ASKED; 0 when the table is full. steps_ensure creates a step by its name.
-uint32_t steps_ensure_record (steps_t *self, const record_t *record);
+uint32_t steps_ensure_record (steps_t *self, const record_step_t *record);
 uint32_t steps_ensure (steps_t *self, uint64_t task, stint_bytes_t name);
 
 //  Applies the record of a step or message, whose name and value lie at `place`.
-void steps_record (steps_t *self, uint32_t step, const record_t *record,
+void steps_record (steps_t *self, uint32_t step, const record_step_t *record,
                    journal_place_t place);
 
 //  Notes which command of which attempt uses a step. steps_begin notes before that which

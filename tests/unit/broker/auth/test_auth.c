@@ -181,9 +181,9 @@ Test (auth, a_key_that_the_cluster_has_revoked_is_refused_although_its_file_is_t
     char error [512];
     uint8_t half [AUTH_KEYS_SIZE];
     access_t access = {.revision = 0};
-    record_t record = {.kind = RECORD_ACCESS, .name = stint_bytes_of ("ann"), .number = 1};
+    record_access_t record = RECORD (ACCESS, .name = stint_bytes_of ("ann"), .revision = 1);
     record.state = ACCESS_REVOKED;
-    record.result = (stint_bytes_t){half, sizeof half};
+    record.halves = (stint_bytes_t){half, sizeof half};
     zmq_z85_decode (half, ann.public_key);
     auth_keys_t *keys = auth_keys_new (s_folder);
     auth_keys_heed (keys, &access);

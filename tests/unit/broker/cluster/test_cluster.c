@@ -151,10 +151,11 @@ s_write_newer (trio_broker_t *leader)
 {
     record_settings_t settings = {.list = {1}};
     core_set_group (leader->core, "bread", &settings);
-    record_t record = {.kind = RECORD_BATCH_ALIAS, .batch = 1, .id = 2, .at = 1};
+    record_kept_batch_t record = RECORD (KEPT_BATCH, .batch = 1, .alias = 2, .at = 1);
+    record.head.kind = RECORD_BATCH_ALIAS;
     record.group = groups_find (&leader->core->groups, stint_bytes_of ("bread"));
     record.name = stint_bytes_of ("rolls");
-    apply_now (leader->core, &record);
+    apply_now (leader->core, &record.head);
 }
 
 //  Waits until a broker has bootstrapped a cluster, in which it is the only member at

@@ -29,10 +29,12 @@ s_end (void)
 
 TestSuite (core_faults, .init = s_begin, .fini = s_end);
 
-//  Writes a record. A PUSHED record adds one more task than its member `further` says.
+#define WRITE(...) record_write (&RECORD (__VA_ARGS__).head, s_journal)
+
+//  Writes a push of `count` tasks, of which the first has the dependencies `after`.
 
 static void
-s_write (record_t record)
+s_push_tasks (record_pushed_t record, uint32_t count, stint_bytes_t after)
 {
     stint_writer_t out = {NULL, 0, 0};
     stint_wire_begin (&out, STP_PUSH);
@@ -41,51 +43,47 @@ s_write (record_t record)
     stint_wire_number (&out, 'p', 1);
     stint_wire_number (&out, 's', 1);
     size_t where = stint_wire_list (&out);
-    for (uint32_t index = 0; index <= record.further; index++)
+    for (uint32_t index = 0; index < count; index++)
         stint_wire_put (&out, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("flour")});
-    stint_write_array_close (&out, where, (uint32_t) record.further + 1);
+    stint_write_array_close (&out, where, count);
     stint_bytes_t frame = stint_writer_bytes (&out);
     stint_message_t message;
     cr_assert_eq (stint_wire_decode (&message, &frame, 1), STINT_WIRE_OK);
-    bool pushed = record.kind == RECORD_PUSHED;
     record_task_t tasks [8];
-    if (pushed) {
-        cr_assert (record_parse_tasks (&record, &message, tasks));
-        tasks [0].own = record.after.size > 0;
-        tasks [0].terms = record.terms;
-        tasks [0].after = record.after;
-    }
-    record_write (&record, s_journal);
+    cr_assert (record_parse_tasks (&record, &message, tasks));
+    tasks [0].own = after.size > 0;
+    tasks [0].terms = record.terms;
+    tasks [0].after = after;
+    record_write (&record.head, s_journal);
     stint_writer_clear (&out);
 }
 
-static record_t
-s_pushed (uint64_t id)
+static void
+s_push (record_pushed_t record)
 {
-    return (record_t){
-        .kind = RECORD_PUSHED, .id = id, .group = 1, .producer = 4, .sequence = id};
+    s_push_tasks (record, 1, (stint_bytes_t){NULL, 0});
 }
 
-static record_t
-s_task (record_kind_t kind, uint64_t id, uint64_t fence)
+static record_pushed_t
+s_pushed (uint64_t id)
 {
-    return (record_t){.kind = kind, .id = id, .fence = fence, .group = 1, .attempts = 1};
+    return RECORD (PUSHED, .id = id, .group = 1, .producer = 4, .sequence = id);
 }
+
+//  The record of a task of group 1 in its first attempt.
+#define TASK(NAME, task, its_fence)                                                        \
+    RECORD (NAME, .id = task, .fence = its_fence, .group = 1, .attempts = 1)
 
 static void
 s_group (uint64_t number)
 {
-    s_write ((record_t){
-        .kind = RECORD_GROUP, .group = number, .name = stint_bytes_of ("bread")});
+    WRITE (GROUP, .group = number, .name = stint_bytes_of ("bread"));
 }
 
 static void
 s_batch (uint64_t number, uint64_t group, const char *name)
 {
-    s_write ((record_t){.kind = RECORD_BATCH,
-                        .batch = number,
-                        .group = group,
-                        .name = stint_bytes_of (name)});
+    WRITE (BATCH, .batch = number, .group = group, .name = stint_bytes_of (name));
 }
 
 //  Replays the journal records that the test has written. Returns the error, or null if
@@ -118,99 +116,96 @@ Test (core_faults, a_group_beyond_the_limits)
     s_refused ("limits/groups");
     s_group (s_limits.groups + 1);
     s_refused ("limits/groups");
-    record_t record = s_pushed (1);
+    record_pushed_t record = s_pushed (1);
     record.group = 0;
-    s_write (record);
+    s_push (record);
     s_refused ("limits/groups");
-    record = s_task (RECORD_KEPT_TASK, 1, 0);
-    record.state = STINT_READY;
-    record.group = s_limits.groups + 1;
-    s_write (record);
+    WRITE (KEPT_TASK, .id = 1, .state = STINT_READY, .group = s_limits.groups + 1);
     s_refused ("limits/groups");
 }
 
 Test (core_faults, a_group_that_goes_while_it_holds_tasks)
 {
     s_group (1);
-    s_write (s_pushed (1));
-    s_write ((record_t){.kind = RECORD_GROUP_GONE, .group = 1});
+    s_push (s_pushed (1));
+    WRITE (GROUP_GONE, .group = 1);
     s_refused ("removes a group");
 }
 
 Test (core_faults, a_batch_that_goes_while_it_holds_tasks)
 {
-    record_t record = s_pushed (1);
+    record_pushed_t record = s_pushed (1);
     record.batch = 3;
-    s_write (record);
-    s_write ((record_t){.kind = RECORD_BATCH_GONE, .batch = 3});
+    s_push (record);
+    WRITE (BATCH_GONE, .batch = 3);
     s_refused ("forgets a batch");
 }
 
 Test (core_faults, a_task_that_starts_or_ends_after_its_end)
 {
-    s_write (s_pushed (1));
-    s_write (s_task (RECORD_STARTED, 1, 5));
-    s_write (s_task (RECORD_DONE, 1, 5));
+    s_push (s_pushed (1));
+    WRITE (STARTED, .id = 1, .fence = 5);
+    record_write (&TASK (DONE, 1, 5).head, s_journal);
     cr_assert_null (s_replay ());
-    s_write (s_task (RECORD_STARTED, 1, 6));
+    WRITE (STARTED, .id = 1, .fence = 6);
     s_refused ("starts a task");
-    s_write (s_task (RECORD_DONE, 1, 5));
+    record_write (&TASK (DONE, 1, 5).head, s_journal);
     s_refused ("ends a task");
-    s_write (s_task (RECORD_CANCELLED, 1, 5));
+    record_write (&TASK (CANCELLED, 1, 5).head, s_journal);
     s_refused ("ends a task");
-    s_write (s_task (RECORD_RETURNED, 1, 5));
+    WRITE (RETURNED, .id = 1, .fence = 5);
     s_refused ("returns a task");
-    record_t record = s_task (RECORD_FAILED, 1, 5);
+    record_failed_t record = TASK (FAILED, 1, 5);
     record.state = STINT_DELAYED;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("fails a task");
     record.state = STINT_DEAD;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("fails a task");
 }
 
 Test (core_faults, more_tasks_that_start_at_once_than_a_record_may_say)
 {
     for (uint64_t id = 1; id <= 3; id++)
-        s_write (s_pushed (id));
-    record_t record = s_task (RECORD_STARTED, 1, 5);
+        s_push (s_pushed (id));
+    record_started_t record = RECORD (STARTED, .id = 1, .fence = 5);
     record.further = 2;
-    s_write (record);
+    record_write (&record.head, s_journal);
     cr_assert_null (s_replay ());
     cr_assert_eq (core_totals (s_core).running, 3);
     record.further = RECORD_STARTS;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("more tasks at once");
     record.further = RECORD_STARTS - 2;
     record.other_count = 2;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("more tasks at once");
 }
 
 Test (core_faults, a_task_that_fails_into_no_state)
 {
-    s_write (s_pushed (1));
-    s_write (s_task (RECORD_STARTED, 1, 5));
-    record_t record = s_task (RECORD_FAILED, 1, 5);
+    s_push (s_pushed (1));
+    WRITE (STARTED, .id = 1, .fence = 5);
+    record_failed_t record = TASK (FAILED, 1, 5);
     record.state = 77;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("fails a task");
 }
 
 Test (core_faults, a_task_that_is_forgotten_before_its_end)
 {
-    s_write (s_pushed (1));
-    s_write (s_task (RECORD_DROPPED, 1, 0));
+    s_push (s_pushed (1));
+    WRITE (DROPPED, .id = 1);
     s_refused ("forgets a task");
 }
 
 Test (core_faults, a_task_in_no_state)
 {
-    s_write (s_task (RECORD_KEPT_TASK, 1, 0));
+    record_write (&TASK (KEPT_TASK, 1, 0).head, s_journal);
     s_refused ("in an invalid state");
-    record_t record = s_task (RECORD_KEPT_TASK, 1, 0);
+    record_kept_task_t record = TASK (KEPT_TASK, 1, 0);
     record.state = TASK_STATES;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("in an invalid state");
 }
 
@@ -219,51 +214,45 @@ Test (core_faults, more_batches_producers_or_workers_than_there_is_room_for)
     core_destroy (&s_core);
     s_limits.batches = s_limits.tasks = s_limits.producers = s_limits.sessions = 1;
     s_core = core_new (&s_limits, 1);
-    record_t task = s_task (RECORD_KEPT_TASK, 1, 0);
+    record_kept_task_t task = TASK (KEPT_TASK, 1, 0);
     task.state = STINT_READY;
     task.batch = 1;
-    s_write (task);
-    s_write ((record_t){.kind = RECORD_KEPT_PRODUCER, .producer = 1});
-    s_write ((record_t){.kind = RECORD_WORKER, .id = 1});
+    record_write (&task.head, s_journal);
+    WRITE (KEPT_PRODUCER, .producer = 1);
+    WRITE (WORKER, .id = 1);
     cr_assert_null (s_replay ());
     s_batch (2, 1, "monday");
     s_refused ("limits/batches");
     //  One surplus producer is allowed until one is deleted
-    s_write ((record_t){.kind = RECORD_KEPT_PRODUCER, .producer = 2});
+    WRITE (KEPT_PRODUCER, .producer = 2);
     cr_assert_null (s_replay ());
-    s_write ((record_t){.kind = RECORD_KEPT_PRODUCER, .producer = 3});
+    WRITE (KEPT_PRODUCER, .producer = 3);
     s_refused ("limits/producers");
-    s_write ((record_t){.kind = RECORD_WORKER, .id = 2});
+    WRITE (WORKER, .id = 2);
     s_refused ("limits/sessions");
-    task.id = 1;
-    task.kind = RECORD_CANCELLED;
-    s_write (task);
-    s_write (s_task (RECORD_DROPPED, 1, 0));
+    WRITE (CANCELLED, .id = 1, .group = 1, .batch = 1, .attempts = 1);
+    WRITE (DROPPED, .id = 1);
     cr_assert_null (s_replay ());
-    task = s_task (RECORD_DONE, 5, 1);
-    task.batch = 2;
-    s_write (task);
+    WRITE (DONE, .id = 5, .fence = 1, .group = 1, .batch = 2, .attempts = 1);
     s_refused ("limits/batches");
-    record_t push = s_pushed (6);
+    record_pushed_t push = s_pushed (6);
     push.producer = 1;
     push.batch = 2;
-    s_write (push);
+    s_push (push);
     s_refused ("limits/batches");
 }
 
 Test (core_faults, things_that_are_not_there_are_passed_over)
 {
-    static const record_kind_t kinds [] = {
-        RECORD_GROUP_GONE, RECORD_STARTED,       RECORD_FAILED,
-        RECORD_RETURNED,   RECORD_COLLECTED,     RECORD_DROPPED,
-        RECORD_BATCH_GONE, RECORD_PRODUCER_GONE, RECORD_WORKER_GONE,
-    };
-    for (size_t index = 0; index < sizeof kinds / sizeof kinds [0]; index++) {
-        record_t record = s_task (kinds [index], 9, 9);
-        record.producer = record.batch = 9;
-        record.group = 9;
-        s_write (record);
-    }
+    WRITE (GROUP_GONE, .group = 9);
+    WRITE (STARTED, .id = 9, .fence = 9);
+    WRITE (FAILED, .id = 9, .fence = 9, .group = 9, .batch = 9, .attempts = 1);
+    WRITE (RETURNED, .id = 9, .fence = 9);
+    WRITE (COLLECTED, .batch = 9);
+    WRITE (DROPPED, .id = 9);
+    WRITE (BATCH_GONE, .batch = 9);
+    WRITE (PRODUCER_GONE, .producer = 9);
+    WRITE (WORKER_GONE, .id = 9);
     cr_assert_null (s_replay ());
     cr_assert_null (core_recovered (s_core, 5, 2));
     core_audit (s_core);
@@ -272,12 +261,12 @@ Test (core_faults, things_that_are_not_there_are_passed_over)
 Test (core_faults, an_attempt_that_is_not_the_running_one_changes_nothing)
 {
     s_group (1);
-    s_write (s_pushed (1));
-    s_write (s_task (RECORD_STARTED, 1, 5));
-    s_write (s_task (RECORD_RETURNED, 1, 4));
-    record_t record = s_task (RECORD_FAILED, 1, 4);
+    s_push (s_pushed (1));
+    WRITE (STARTED, .id = 1, .fence = 5);
+    WRITE (RETURNED, .id = 1, .fence = 4);
+    record_failed_t record = TASK (FAILED, 1, 4);
     record.state = STINT_DEAD;
-    s_write (record);
+    record_write (&record.head, s_journal);
     cr_assert_null (s_replay ());
     cr_assert_eq (core_totals (s_core).running, 1);
 }
@@ -285,9 +274,9 @@ Test (core_faults, an_attempt_that_is_not_the_running_one_changes_nothing)
 Test (core_faults, a_batch_that_is_never_named)
 {
     s_group (1);
-    record_t record = s_pushed (1);
+    record_pushed_t record = s_pushed (1);
     record.batch = 3;
-    s_write (record);
+    s_push (record);
     cr_assert_null (s_replay ());
     const char *fault = core_recovered (s_core, 5, 2);
     cr_assert (fault);
@@ -303,9 +292,18 @@ Test (core_faults, a_record_that_is_malformed)
     s_refused ("malformed");
 }
 
+Test (core_faults, a_record_of_a_later_version_is_not_called_damage)
+{
+    stint_writer_t *out = journal_begin (s_journal, 100);
+    stint_write_array (out, 1);
+    stint_write_number (out, RECORD_NEWEST + 1);
+    journal_end (s_journal);
+    s_refused (CORE_TOO_NEW);
+}
+
 Test (core_faults, names_that_nobody_can_have_given)
 {
-    s_write ((record_t){.kind = RECORD_GROUP, .group = 1});
+    WRITE (GROUP, .group = 1);
     s_refused ("an invalid name");
     s_group (1);
     s_group (2);
@@ -323,135 +321,133 @@ Test (core_faults, names_that_nobody_can_have_given)
 
 Test (core_faults, batches_with_more_ends_than_pushes)
 {
-    record_t batch = {.kind = RECORD_KEPT_BATCH, .batch = 1, .group = 1, .at = 1};
+    record_kept_batch_t batch = RECORD (KEPT_BATCH, .batch = 1, .group = 1, .at = 1);
     batch.name = stint_bytes_of ("monday");
     batch.pushed = 3;
     batch.done = 2;
     batch.dead = 2;
     s_group (1);
-    s_write (batch);
+    record_write (&batch.head, s_journal);
     s_refused ("more ended tasks");
     s_group (1);
     batch.dead = 1;
-    batch.position = 4;
-    s_write (batch);
+    batch.collected = 4;
+    record_write (&batch.head, s_journal);
     s_refused ("more ended tasks");
     s_group (1);
-    batch.position = 3;
-    s_write (batch);
+    batch.collected = 3;
+    record_write (&batch.head, s_journal);
     cr_assert_null (s_replay ());
-    record_t done = s_task (RECORD_DONE, 9, 9);
+    record_done_t done = TASK (DONE, 9, 9);
     done.batch = done.group = 1;
-    s_write (done);
+    record_write (&done.head, s_journal);
     s_refused ("ends more tasks of a batch");
 }
 
 Test (core_faults, numbers_and_times_that_nobody_can_have_given)
 {
-    s_write (s_pushed (0));
+    s_push (s_pushed (0));
     s_refused ("without a subject");
-    s_write ((record_t){.kind = RECORD_KEPT_PRODUCER});
+    WRITE (KEPT_PRODUCER);
     s_refused ("without a subject");
     s_batch (0, 1, "monday");
     s_refused ("without a subject");
-    s_write (s_pushed (UINT64_MAX));
+    s_push (s_pushed (UINT64_MAX));
     s_refused ("never given out");
-    s_write (s_pushed (5));
-    s_write (s_pushed (5));
+    s_push (s_pushed (5));
+    s_push (s_pushed (5));
     s_refused ("given out before");
-    record_t record = s_task (RECORD_KEPT_TASK, 1, 0);
+    record_kept_task_t record = TASK (KEPT_TASK, 1, 0);
     record.until = -1;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("an invalid time");
-    record = (record_t){.kind = RECORD_GROUP, .group = 1, .name = stint_bytes_of ("a")};
-    record.settings.backoff = RECORD_SPAN_MAX + 1;
-    s_write (record);
+    WRITE (GROUP, .group = 1, .name = stint_bytes_of ("a"),
+           .settings.backoff = RECORD_SPAN_MAX + 1);
     s_refused ("out of its range");
 }
 
 Test (core_faults, buckets_that_nobody_can_have_filled)
 {
-    s_write ((record_t){.kind = RECORD_RATE, .level = 1});
+    WRITE (RATE, .level = 1);
     s_refused ("without a subject");
-    s_write ((record_t){.kind = RECORD_RATE, .group = UINT32_MAX, .level = 1});
+    WRITE (RATE, .group = UINT32_MAX, .level = 1);
     s_refused ("more groups than");
-    s_write ((record_t){.kind = RECORD_RATE, .group = 1, .key_level = 1});
+    WRITE (RATE, .group = 1, .key_level = 1);
     s_refused ("an invalid key");
-    record_t record = {.kind = RECORD_RATE, .group = 1, .level = RATE_LEVEL_MAX + 1};
-    s_write (record);
+    record_rate_t record = RECORD (RATE, .group = 1, .level = RATE_LEVEL_MAX + 1);
+    record_write (&record.head, s_journal);
     s_refused ("above the maximum level");
     record.level = 0;
     record.key_level = RATE_LEVEL_MAX + 1;
-    record.by = stint_bytes_of ("ann");
-    s_write (record);
+    record.key = stint_bytes_of ("ann");
+    record_write (&record.head, s_journal);
     s_refused ("above the maximum level");
     record.key_level = 1;
-    record.by = stint_bytes_of ("a\tb");
-    s_write (record);
+    record.key = stint_bytes_of ("a\tb");
+    record_write (&record.head, s_journal);
     s_refused ("an invalid key");
-    record = (record_t){.kind = RECORD_GROUP, .group = 1, .name = stint_bytes_of ("a")};
-    record.level = RATE_LEVEL_MAX + 1;
-    s_write (record);
+    record_group_t group = RECORD (GROUP, .group = 1, .name = stint_bytes_of ("a"));
+    group.level = RATE_LEVEL_MAX + 1;
+    record_write (&group.head, s_journal);
     s_refused ("above the maximum level");
 
     //  The group appears only in a later record, and is full
-    s_write ((record_t){.kind = RECORD_RATE, .group = 1, .by = stint_bytes_of ("ann")});
-    record.level = 7;
-    s_write (record);
-    record = (record_t){.kind = RECORD_RATE, .group = 2, .by = stint_bytes_of ("ann")};
+    WRITE (RATE, .group = 1, .key = stint_bytes_of ("ann"));
+    group.level = 7;
+    record_write (&group.head, s_journal);
+    record = RECORD (RATE, .group = 2, .key = stint_bytes_of ("ann"));
     record.level = record.key_level = 7;
-    s_write (record);
+    record_write (&record.head, s_journal);
     cr_assert_null (s_replay ());
 }
 
-static record_t
-s_unique (const char *text, int64_t until)
+static void
+s_reserve (const char *text, int64_t until)
 {
-    record_t record = {.kind = RECORD_UNIQUE, .id = 1, .group = 1, .until = until};
-    record.name = stint_bytes_of (text);
-    return record;
+    WRITE (UNIQUE, .id = 1, .group = 1, .until = until, .name = stint_bytes_of (text));
 }
 
 Test (core_faults, unique_keys_that_nobody_can_have_kept)
 {
     s_group (1);
-    s_write (s_unique ("", 9));
+    s_reserve ("", 9);
     s_refused ("not valid text");
-    s_write (s_unique ("a\nb", 9));
+    s_reserve ("a\nb", 9);
     s_refused ("not valid text");
-    s_write (s_unique ("mail", 0));
+    s_reserve ("mail", 0);
     s_refused ("without a task");
-    record_t record = s_unique ("mail", 9);
+    record_unique_t record =
+        RECORD (UNIQUE, .id = 1, .until = 9, .name = stint_bytes_of ("mail"));
     record.group = s_limits.groups + 1;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("limits/groups");
     record.group = 1;
-    s_write (record);
-    s_write ((record_t){.kind = RECORD_GROUP_GONE, .group = 1});
+    record_write (&record.head, s_journal);
+    WRITE (GROUP_GONE, .group = 1);
     s_refused ("keeps unique keys");
 }
 
 Test (core_faults, a_push_without_tasks_that_says_more_than_whose_it_is)
 {
-    record_t record = {.kind = RECORD_PUSHED, .id = 1, .sequence = 1, .producer = 7};
-    record_write (&record, s_journal);
+    record_pushed_t record = RECORD (PUSHED, .id = 1, .sequence = 1, .producer = 7);
+    record_write (&record.head, s_journal);
     cr_assert_null (s_replay ());
     record.batch = 3;
-    record_write (&record, s_journal);
+    record_write (&record.head, s_journal);
     s_refused ("without tasks");
     record.batch = 0;
     record.producer = 0;
-    record_write (&record, s_journal);
+    record_write (&record.head, s_journal);
     s_refused ("without tasks");
 }
 
-static record_t
+static void
 s_waits (const uint8_t *bytes, size_t size)
 {
-    record_t record = s_task (RECORD_KEPT_TASK, 1, 0);
+    record_kept_task_t record = TASK (KEPT_TASK, 1, 0);
     record.state = STINT_READY;
     record.after = (stint_bytes_t){bytes, size};
-    return record;
+    record_write (&record.head, s_journal);
 }
 
 Test (core_faults, tasks_that_wait_for_what_nothing_can_wait_for)
@@ -467,7 +463,7 @@ Test (core_faults, tasks_that_wait_for_what_nothing_can_wait_for)
     s_group (1);
     cr_assert_null (s_replay ());
     for (size_t index = 0; index < 6; index++) {
-        s_write (s_waits (broken [index].data, broken [index].size));
+        s_waits (broken [index].data, broken [index].size);
         s_refused ("with a");
         core_destroy (&s_core);
         s_core = core_new (&s_limits, 1);
@@ -477,10 +473,8 @@ Test (core_faults, tasks_that_wait_for_what_nothing_can_wait_for)
 Test (core_faults, a_task_of_a_push_that_waits_for_what_has_no_number)
 {
     static const uint8_t none [] = {0x94, 0, 0, 1, 0};
-    record_t record = s_pushed (1);
-    record.further = 1;
-    record.after = (stint_bytes_t){none, sizeof none};
-    s_write (record);
+    record_pushed_t record = s_pushed (1);
+    s_push_tasks (record, 2, (stint_bytes_t){none, sizeof none});
     s_refused ("with a");
 }
 
@@ -490,20 +484,20 @@ Test (core_faults, more_that_tasks_wait_for_than_there_is_room_for)
     core_destroy (&s_core);
     s_limits.tasks = 1;
     s_core = core_new (&s_limits, 1);
-    s_write (s_waits (two, sizeof two));
+    s_waits (two, sizeof two);
     s_refused ("wait for more than limits/tasks");
 }
 
 Test (core_faults, the_end_of_a_batch_that_is_no_end)
 {
-    record_t record = {.kind = RECORD_BATCH_ENDED, .batch = 3, .state = STINT_DONE};
-    s_write (record);
+    record_batch_ended_t record = RECORD (BATCH_ENDED, .batch = 3, .state = STINT_DONE);
+    record_write (&record.head, s_journal);
     cr_assert_null (s_replay ());
     record.state = STINT_READY;
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("invalid end");
-    record = (record_t){.kind = RECORD_BATCH_ENDED, .state = STINT_DONE};
-    s_write (record);
+    record = RECORD (BATCH_ENDED, .state = STINT_DONE);
+    record_write (&record.head, s_journal);
     s_refused ("without a subject");
 }
 
@@ -512,17 +506,17 @@ Test (core_faults, an_owner_that_is_no_key)
     static const char name [] =
         "a name with more letters than there are in the longest name "
         "that any key may have";
-    record_t record = s_task (RECORD_DONE, 1, 5);
+    record_done_t record = TASK (DONE, 1, 5);
     record.owner = stint_bytes_of (name);
-    s_write (record);
+    record_write (&record.head, s_journal);
     s_refused ("a key with an invalid name");
     s_group (1);
-    record = (record_t){.kind = RECORD_BATCH, .batch = 1, .group = 1};
-    record.name = stint_bytes_of ("monday");
-    record.owner = stint_bytes_of (name);
-    s_write (record);
+    record_batch_t batch = RECORD (BATCH, .batch = 1, .group = 1);
+    batch.name = stint_bytes_of ("monday");
+    batch.owner = stint_bytes_of (name);
+    record_write (&batch.head, s_journal);
     s_refused ("a key with an invalid name");
-    record.owner = stint_bytes_of ("ann");
-    s_write (record);
+    batch.owner = stint_bytes_of ("ann");
+    record_write (&batch.head, s_journal);
     cr_assert_null (s_replay ());
 }

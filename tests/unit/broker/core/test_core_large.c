@@ -236,12 +236,12 @@ Test (core_large, any_number_of_large_results_is_copied_in_a_row)
     rig_t *rig = rig_new (&limits);
     rig_push (rig, rig_open (rig), "bread", 1, 1, "flour");
     for (uint64_t id = 2; id < limits.tasks; id++) {
-        record_t record = {.kind = RECORD_KEPT_TASK, .id = id, .group = 1};
+        record_kept_task_t record = RECORD (KEPT_TASK, .id = id, .group = 1);
         record.state = STINT_DONE;
         record.at = record.until = rig->now;
         record.result = stint_bytes_of ("loaf");
-        apply_task_body (rig->core, &record);
-        apply_now (rig->core, &record);
+        apply_task_body (rig->core, id, &record.payload, (stint_bytes_t){NULL, 0});
+        apply_now (rig->core, &record.head);
     }
     rig_turn (rig);
     rig_crash (rig, rig->sealed);

@@ -166,10 +166,10 @@ s_most_begun (void)
         const rig_block_t *block = &s_rig->blocks [number];
         stint_reader_t reader = stint_reader_of (
             (stint_bytes_t){block->data + JOURNAL_HEADER, block->size - JOURNAL_HEADER});
-        record_t record;
+        record_any_t record;
         while (record_read (&record, &reader) == 1) {
-            if (record.kind == RECORD_STARTED && record.other_count > most)
-                most = record.other_count;
+            if (record.head.kind == RECORD_STARTED && record.started.other_count > most)
+                most = record.started.other_count;
         }
     }
     return most;

@@ -168,10 +168,10 @@ Test (core_description, many_unique_keys_are_released_by_several_requests)
     uint64_t version = s_described ("bread", 0, "rye");
     for (uint32_t count = 0; count < limits.tasks; count++) {
         snprintf (name, sizeof name, "k%u", count);
-        record_t record = {
-            .kind = RECORD_UNIQUE, .group = 1, .id = 1, .until = INT64_MAX / 4};
+        record_unique_t record =
+            RECORD (UNIQUE, .group = 1, .id = 1, .until = INT64_MAX / 4);
         record.name = stint_bytes_of (name);
-        apply_now (s_rig->core, &record);
+        apply_now (s_rig->core, &record.head);
     }
     cr_assert_str_eq (s_remove ("bread", version, true), "ACCEPTED");
     cr_assert_eq (s_rig->last.reply.state, EFFECTS_MORE);

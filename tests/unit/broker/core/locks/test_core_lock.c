@@ -471,34 +471,34 @@ Test (core_lock, values_survive_what_is_copied_forward)
 //  Recovery
 
 static const char *
-s_replay (record_t record)
+s_replay (record_lock_t record)
 {
-    record.block = s_rig->sealed;
-    const char *fault = apply_check (s_rig->core, &record);
-    return fault ? fault : apply_record (s_rig->core, &record);
+    record.head.block = s_rig->sealed;
+    const char *fault = apply_check (s_rig->core, &record.head);
+    return fault ? fault : apply_record (s_rig->core, &record.head);
 }
 
 Test (core_lock, recovery_refuses_what_no_lock_of_ours_says)
 {
     uint64_t token = s_take (s_ann);
-    record_t good = {.kind = RECORD_LOCK, .name = stint_bytes_of ("dock"), .id = 5};
+    record_lock_t good = RECORD (LOCK, .name = stint_bytes_of ("dock"), .client = 5);
     good.most = 1;
-    good.fence = token + 1;
-    record_t bad [9];
+    good.token = token + 1;
+    record_lock_t bad [9];
     for (size_t at = 0; at < 9; at++)
         bad [at] = good;
     bad [0].name = stint_bytes_of ("-");
-    bad [1].fence = 0;
-    bad [2].fence = (uint64_t) 99 << 40;
+    bad [1].token = 0;
+    bad [2].token = (uint64_t) 99 << 40;
     bad [3].most = 0;
     bad [4].most = STINT_LOCK_HOLDERS_MAX + 1;
     bad [5].delay = STINT_LOCK_DELAY_MAX + 1;
     bad [6].by = stint_bytes_of ("\n");
-    bad [7].id = 0;
+    bad [7].client = 0;
     bad [8].name = stint_bytes_of ("crane");
     for (size_t at = 0; at < 9; at++)
         cr_assert (s_replay (bad [at]), "record %zu was taken", at);
-    bad [8].fence = token;
+    bad [8].token = token;
     bad [8].until = 5;
     cr_assert_not (s_replay (bad [8]));
     bad [8].until = 6;
@@ -511,11 +511,11 @@ Test (core_lock, recovery_refuses_what_no_lock_of_ours_says)
 Test (core_lock, who_was_lost_is_known_though_it_has_another_place_since)
 {
     uint64_t token = s_take (s_ann);
-    record_t lost = {.kind = RECORD_LOCK, .name = stint_bytes_of ("dock"), .id = 5};
+    record_lock_t lost = RECORD (LOCK, .name = stint_bytes_of ("dock"), .client = 5);
     lost.most = 2;
-    lost.fence = token + 1;
-    record_t back = lost;
-    back.fence = token + 2;
+    lost.token = token + 1;
+    record_lock_t back = lost;
+    back.token = token + 2;
     lost.until = 5;
     cr_assert_not (s_replay (back));
     cr_assert_not (s_replay (lost));

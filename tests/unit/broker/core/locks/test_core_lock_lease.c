@@ -241,12 +241,12 @@ Test (core_lock_lease, a_lease_has_bounds_and_waits_for_the_upgrade_of_a_cluster
 Test (core_lock_lease, a_holder_that_an_older_version_has_lost_keeps_its_place)
 {
     s_lease (1, &s_ann);
-    record_t record = {.kind = RECORD_LOCK};
+    record_lock_t record = RECORD (LOCK);
     locks_describe (&s_rig->core->locks, s_rig->core->locks.kept.head, &record);
     record.until = s_rig->now + 500;
-    cr_assert (apply_check (s_rig->core, &record), "a timed holder is never lost");
-    record.state = record.owner.size = 0;
-    apply_now (s_rig->core, &record);
+    cr_assert (apply_check (s_rig->core, &record.head), "a timed holder is never lost");
+    record.timed = record.owner.size = 0;
+    apply_now (s_rig->core, &record.head);
     rig_turn (s_rig);
     s_restart ();
     s_ends_in (record.until - s_rig->now);

@@ -140,7 +140,7 @@ Test (core_token, no_unique_key_can_have_the_text_of_one)
     reserved_record_t read;
     cr_assert (
         reserved_record_read (&read, s_rig->core, reserved_first (&s_rig->core->reserved)));
-    cr_assert (terms_check (&(terms_t){.unique = read.record.name}, 0));
+    cr_assert (terms_check (&(terms_t){.unique = read.key.name}, 0));
 }
 
 Test (core_token, an_invalid_one_and_an_older_member_let_no_task_in)

@@ -288,10 +288,11 @@ Test (room, an_hour_of_pushes_is_taken_and_takes_no_more_memory_than_its_beginni
 Test (room, a_producer_that_leaves_is_brought_twice_in_a_row)
 {
     producers_t producers = {.brought = 0};
-    record_t record = {.kind = RECORD_KEPT_PRODUCER, .producer = 7, .sequence = 2, .at = 1};
+    record_kept_producer_t record =
+        RECORD (KEPT_PRODUCER, .producer = 7, .sequence = 2, .at = 1);
     producers_init (&producers, 4, 4, 1);
     uint32_t slot = producers_bring (&producers, &record);
-    record.state = 1;
+    record.left = 1;
     cr_assert_eq (producers_bring (&producers, &record), slot);
     cr_assert_eq (producers.idle.count, 0);
     cr_assert_eq (producers.left.count, 1);

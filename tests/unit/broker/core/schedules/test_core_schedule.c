@@ -533,52 +533,54 @@ Test (core_schedule, schedules_are_listed_with_all_that_is_known_of_them)
 //  Refused records
 
 static const char *
-s_check (record_kind_t kind, void (*change) (record_t *record))
+s_check (record_kind_t kind, void (*change) (record_timetable_t *record))
 {
-    record_t record = {.kind = kind};
-    timetable_describe (&s_rig->core->timetable, 1, &record);
-    record.item_count = 1;
+    record_timetable_t full = RECORD (TIMETABLE);
+    timetable_describe (&s_rig->core->timetable, 1, &full);
     if (kind == RECORD_TIMETABLE_RUN) {
-        record.id = record.schedule.task = s_rig->core->next_id;
-        record.schedule.ran = record.schedule.from += 10000;
+        full.schedule.task = s_rig->core->next_id;
+        full.schedule.ran = full.schedule.from += 10000;
     }
     if (change)
-        change (&record);
-    return apply_check (s_rig->core, &record);
+        change (&full);
+    record_timetable_run_t run =
+        RECORD (TIMETABLE_RUN, .name = full.name, .id = full.schedule.task,
+                .group = full.group, .terms = full.terms, .schedule = full.schedule);
+    return apply_check (s_rig->core, kind == RECORD_TIMETABLE ? &full.head : &run.head);
 }
 
 static void
-s_name (record_t *record)
+s_name (record_timetable_t *record)
 {
     record->name = stint_bytes_of ("-");
 }
 
 static void
-s_line (record_t *record)
+s_line (record_timetable_t *record)
 {
-    record->result = stint_bytes_of ("* * *");
+    record->line = stint_bytes_of ("* * *");
 }
 
 static void
-s_way (record_t *record)
+s_way (record_timetable_t *record)
 {
     record->schedule.missed = RECORD_MISSED_WAYS;
 }
 
 static void
-s_unique (record_t *record)
+s_unique (record_timetable_t *record)
 {
     record->terms.unique = stint_bytes_of ("mail");
 }
 
 static void
-s_early (record_t *record)
+s_early (record_timetable_t *record)
 {
     record->schedule.ran -= 10000;
 }
 
 static void
-s_late (record_t *record)
+s_late (record_timetable_t *record)
 {
     record->schedule.ran = record->schedule.from + 1;
 }

@@ -30,21 +30,21 @@ TestSuite (access, .init = s_begin, .fini = s_end);
 
 //  Returns the record of a key with this public half and, unless it is 0, a former one.
 
-static record_t
+static record_access_t
 s_key (const char *name, uint8_t half, uint8_t former, int64_t changed, const char *text)
 {
     uint8_t *halves = s_halves [half % 8];
     memset (halves, half, ACCESS_HALF);
     memset (halves + ACCESS_HALF, former, ACCESS_HALF);
-    record_t record = {.kind = RECORD_ACCESS, .name = stint_bytes_of (name), .at = changed};
-    record.result = (stint_bytes_t){halves, ACCESS_HALF * (former ? 2u : 1u)};
-    record.payload = stint_bytes_of (text);
+    record_access_t record = RECORD (ACCESS, .name = stint_bytes_of (name), .at = changed);
+    record.halves = (stint_bytes_t){halves, ACCESS_HALF * (former ? 2u : 1u)};
+    record.text = stint_bytes_of (text);
     record.state = *text ? ACCESS_VALID : ACCESS_REVOKED;
     return record;
 }
 
 static void
-s_offer (record_t record)
+s_offer (record_access_t record)
 {
     core_offer_access (s_rig->core, s_rig->now, &record);
     rig_turn (s_rig);
@@ -106,8 +106,10 @@ Test (access, of_two_changes_of_one_state_only_one_remains)
 {
     const access_t *access = core_access (s_rig->core);
     s_offer (s_key ("beta", 1, 0, 200, "one"));
-    record_t first = s_key ("beta", 1, 0, access_time (150, 200), "one, first change");
-    record_t second = s_key ("beta", 1, 0, access_time (160, 200), "one, second change");
+    record_access_t first =
+        s_key ("beta", 1, 0, access_time (150, 200), "one, first change");
+    record_access_t second =
+        s_key ("beta", 1, 0, access_time (160, 200), "one, second change");
     cr_expect_eq (access_judge (access, &first), ACCESS_NEWER);
     s_offer (first);
     for (int count = 0; count < 2; count++) {
@@ -189,9 +191,9 @@ Test (access, the_oldest_revoked_pairs_make_room)
     uint8_t half [ACCESS_HALF] = {0};
     s_offer (s_key ("beta", 1, 0, 100, "one"));
     for (uint32_t number = 1; number < ACCESS_MAX + 10; number++) {
-        record_t record = s_key ("gone", 3, 0, 100, "");
+        record_access_t record = s_key ("gone", 3, 0, 100, "");
         memcpy (half, &number, sizeof number);
-        record.result.data = half;
+        record.halves.data = half;
         core_offer_access (s_rig->core, s_rig->now, &record);
         if (number % 100 == 0)
             rig_turn (s_rig);
