@@ -666,6 +666,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
     }
     more |= sessions_see_needs (&self->sessions, &self->groups);
     breaker_sweep (&self->sessions, &self->groups, now);
+    groups_end_rests (&self->groups);
     more |= expiring || s_start_tasks (self, now, out);  //  Expired tasks must not begin
     more |= quarantine_sweep (self, now);
     more |= core_tell (self, out);

@@ -307,6 +307,8 @@ s_recaps (const recaps_t *self)
 static uint64_t
 s_past_if_complete (const core_t *self)
 {
+    //  The broker keeps the past of only the tasks that failed last (PROTOCOL.md, "Other
+    //  queries")
     bool room = self->past.rows.capacity >= self->limits.tasks;
     return room ? s_past (&self->past) : 0;
 }

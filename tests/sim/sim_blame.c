@@ -50,9 +50,11 @@ sim_blame_before (sim_t *self)
 }
 
 //  Checks, after a run of the core, which tasks are blamed for a lost worker. If the
-//  worker ran several tasks, each of them is only suspected. A task is not blamed if its
-//  worker did not return after a restart of the broker, or if the task was cancelled in
-//  this run. A task becomes dead only after it has lost the maximum number of workers.
+//  worker ran several tasks, each of them is only suspected (PROTOCOL.md, "Lost workers").
+//  A task is not blamed if its worker did not return after a restart of the broker, or if
+//  the task was cancelled in this run by its deadline (PROTOCOL.md, "Terms") or with its
+//  batch (PROTOCOL.md, "Batches"). A task becomes dead only after it has lost the maximum
+//  number of workers.
 
 void
 sim_blame_after (sim_t *self)

@@ -338,11 +338,11 @@ s_run_core (sim_t *self)
         sim_truth_look (self);
     uint64_t running = core_totals (broker->core).running;
     sim_explain_before (self);
-    sim_prefers_before (self);
     sim_parts_runs (self);
     sim_dead_before (self);
     sim_lock_before (self);
     for (int runs = 0; more && runs < RUNS_MAX; runs++) {
+        sim_prefers_before (self);
         sim_blame_before (self);
         more = core_run (broker->core, broker->now, &broker->effects);
         sim_blame_after (self);

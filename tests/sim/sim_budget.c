@@ -19,7 +19,7 @@ sim_budget_forget (void)
 }
 
 //  Called after a recovery. Tasks that were already queued for a retry are not charged to
-//  the retry budget again.
+//  the retry budget again (retries.md, "How long retries last").
 
 void
 sim_budget_recovered (const sim_t *self)
@@ -34,7 +34,7 @@ sim_budget_recovered (const sim_t *self)
 
 //  Checks that a task which the core sends to a worker is within the retry budget of its
 //  group. Each failure of a task is charged once: if the worker is lost afterwards, the
-//  next attempt is free.
+//  next attempt is free (retries.md, "How long retries last").
 
 void
 sim_budget_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
@@ -49,7 +49,7 @@ sim_budget_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     if (percent == 0 || !again)
         return;
     uint64_t seconds = (uint64_t) (self->broker.now - core->started_at) / 1000 + 1;
-    uint64_t earned = BUDGET_RETRY + group->finished * percent + seconds * BUDGET_RETRY;
+    uint64_t earned = group->finished * percent + seconds * BUDGET_RETRY;
     s_retries [reply->group]++;
     sim_check (self, s_retries [reply->group] * BUDGET_RETRY <= earned, "S24",
                "%lu tasks of %s were tried again, and %lu ended well",

@@ -9,13 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-//  The effects of requests and crashes on the batch of a step.
+//  The effects of requests on the batch of a step.
 
 typedef struct {
     uint64_t id;   //  Number of the batch
     bool loose;    //  Children were retried or pushed when no parent could cancel them
     bool dropped;  //  A child was dropped on request
-    bool aborted;  //  A crash may have undone the reason to cancel the children
 } s_family_t;
 
 static s_family_t s_families [SIM_ACKED];
@@ -125,6 +124,7 @@ sim_children_refused (sim_t *self, const sim_message_t *message, const reply_t *
                    "task %lu may have children, and gets none", message->id);
         sim_seen (self, RARE_CHILDREN_DEEP);
     }
+    //  Only a request deletes children that their parent needs (PROTOCOL.md, "Children")
     if (strstr (reply->text, "were deleted"))
         sim_check (self, batch->id ? s_family (batch->id)->dropped : s_removed, "S1",
                    "children of task %lu are gone", message->id);
@@ -148,6 +148,7 @@ sim_children_given (sim_t *self, const sim_steps_t *known)
     const batch_t *batch = s_batch_of (self, known->id);
     if (!step->told || step->waits != known->parted)
         return;
+    //  A child that is retried later does not stop its parent (PROTOCOL.md, "Children")
     for (const task_t *child = NULL; (child = s_unfinished (self, batch, child));)
         sim_check (self, sim_truth_of (self, child->id)->retried, "S21",
                    "task %lu begins before its child %lu has ended", known->id, child->id);
@@ -214,7 +215,9 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
 }
 
 //  Checks that the children of a step are kept and not cancelled while their parent needs
-//  them, and that they are cancelled when it does not.
+//  them, and that they are cancelled when it does not. A DROP deletes them earlier, a
+//  retried parent finds them cancelled, and a child that is retried by itself outlives its
+//  parent (PROTOCOL.md, "Children").
 
 static void
 s_judge_family (sim_t *self, const batch_t *batch)
@@ -228,9 +231,8 @@ s_judge_family (sim_t *self, const batch_t *batch)
                "batch %lu will not wake task %lu", batch->id, parent->id);
     if (parent && !task_ended (parent->state)) {
         const sim_truth_t *truth = sim_truth_of (self, parent->id);
-        sim_check (
-            self, !batch_aborted (batch) || family->aborted || !truth || truth->retried,
-            "S22", "the children of task %lu are cancelled, and it goes on", parent->id);
+        sim_check (self, !batch_aborted (batch) || !truth || truth->retried, "S22",
+                   "the children of task %lu are cancelled, and it goes on", parent->id);
         return;
     }
     const task_t *child = family->loose ? NULL : s_unfinished (self, batch, NULL);
@@ -256,17 +258,6 @@ s_ran (sim_t *self, bool done)
 }
 
 static void
-s_recovered (sim_t *self)
-{
-    const batch_pool_t *batches = &self->broker.core->batches.batches;
-    for (uint32_t slot = 1; slot <= batches->used; slot++) {
-        if (s_is_of_step (&batches->pool [slot]))
-            s_family (batches->pool [slot].id)->aborted =
-                batch_aborted (&batches->pool [slot]);
-    }
-}
-
-static void
 s_begin (sim_t *self)
 {
     (void) self;
@@ -274,5 +265,4 @@ s_begin (sim_t *self)
     s_removed = false;
 }
 
-const sim_part_t sim_children_part = {
-    .begin = s_begin, .after = s_after, .ran = s_ran, .recovered = s_recovered};
+const sim_part_t sim_children_part = {.begin = s_begin, .after = s_after, .ran = s_ran};

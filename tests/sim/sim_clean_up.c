@@ -25,7 +25,6 @@ typedef struct {
 static s_program_t s_programs [PROGRAMS];
 static uint32_t s_count;
 static uint64_t s_undecided;  //  A task that the broker must keep; 0: none
-static bool s_crowded;        //  The table of steps may have had no room for a mark
 
 static void
 s_begin (sim_t *self)
@@ -33,7 +32,6 @@ s_begin (sim_t *self)
     (void) self;
     s_count = 0;
     s_undecided = 0;
-    s_crowded = false;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -44,6 +42,8 @@ s_runs (const sim_t *self, const s_program_t *program)
 {
     const session_t *session =
         &self->broker.core->sessions.sessions.pool [program->session];
+    //  Without a report, the broker waits only for a fixed time (PROTOCOL.md, "Cancelled
+    //  attempts")
     bool reports = program->number && session->used && !session->gone
                    && self->broker.sessions [program->session].number == program->number;
     return !program->unknown && (reports || self->broker.now < program->until);
@@ -65,6 +65,8 @@ sim_clean_up_revoked (sim_t *self, const reply_t *reply)
 {
     const revoked_attempts_t *attempts = &self->broker.core->revoked.attempts;
     const task_t *task = sim_task (self, reply->id);
+    //  The broker waits for a limited number of attempts (PROTOCOL.md, "Cancelled
+    //  attempts")
     if (!task || s_count == PROGRAMS || attempts->count == attempts->capacity)
         return;
     s_program_t *program = &s_programs [s_count++];
@@ -112,7 +114,8 @@ s_is_over (const sim_t *self, const task_t *task, const s_program_t *program,
 }
 
 //  A worker that reconnects names the program again. After a restart, this counts only
-//  while the broker waits for its workers.
+//  while the broker waits for its workers (PROTOCOL.md, "Restart of the broker"), and with
+//  a key only while it may serve the group (PROTOCOL.md, "Changed rights").
 
 static void
 s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
@@ -124,21 +127,17 @@ s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
     if (program->session == session && message->sequence == 0)
         program->number = 0;
     if (counts && s_names (message, program) && reply && reply->command == STP_ACCEPTED
-        && !self->before.right && task && s_is_over (self, task, program, session)) {
-        program->tasks [program->unknown ? 1 : STEPS_DEPTH + 1] = 0;
+        && !self->before.right && task && s_is_over (self, task, program, session))
         s_expect (self, program, session);
-    }
 }
 
 static void
 s_after (sim_t *self, const sim_message_t *message, uint32_t session)
 {
-    const step_pool_t *steps = &self->broker.core->steps.steps;
     bool ends = message->command == STP_RETURN || message->command == STP_RESULT;
     if (message->command == STP_DROP || message->command == STP_RETRY
         || message->command == STP_STEP)
         s_undecided = 0;
-    s_crowded |= steps->count + SIM_ITEMS > steps->capacity;
     for (uint32_t index = 0; index < s_count; index++) {
         if (message->command == STP_READY)
             s_hear_ready (self, message, session, &s_programs [index]);
@@ -211,6 +210,7 @@ s_judge_program (sim_t *self, const sim_truth_t *truth, const s_program_t *progr
 {
     for (const uint64_t *id = program->tasks; *id; id++) {
         const sim_truth_t *other = sim_truth_of (self, *id);
+        //  A retry ends the protection of the earlier failure (step-rules.md, "Clean-up")
         if (!other || other->retried)
             return;
         bool waits =
@@ -228,7 +228,7 @@ static void
 s_note_undone (sim_t *self, uint64_t task)
 {
     sim_steps_t *known = task ? sim_steps_find (self, task) : NULL;
-    if (!known || s_crowded || !s_has_failed (self, sim_truth_of (self, task)))
+    if (!known || !s_has_failed (self, sim_truth_of (self, task)))
         return;
     for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++)
         known->undone |=

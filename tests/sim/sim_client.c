@@ -119,6 +119,7 @@ s_push (sim_t *self, uint32_t peer, uint64_t *chance)
     if (sim_random (chance, 100) < self->plan.delays)
         push.delay = 1 + sim_random (chance, 4000);
     push.terms = sim_terms_draw (self, chance, push.delay);
+    sim_prefers_draw (self, chance, &push.terms);
     push.before = sim_keep_draw (self, chance, push.batch);
     push.terms.after = sim_depend_draw (self, chance, push.batch);
     push.terms.own |= push.terms.after.chain;
@@ -225,6 +226,9 @@ static void
 s_hear_no_producer (sim_t *self, uint32_t peer)
 {
     const sim_client_t *client = s_client (self, peer);
+    //  The broker forgets a producer after a silence, which began before its answer arrived
+    //  (PROTOCOL.md, "Repeating a push"), after BYE (PROTOCOL.md, "From both"), and in a
+    //  restore (PROTOCOL.md, "After a restore")
     bool silent = self->broker.now + 20000 > client->last_at + ROOM_PUSH_MS;
     bool accepted = client->last_at > 0;
     sim_check (self, !accepted || silent || client->left || client->restored, "S3",
@@ -336,12 +340,12 @@ s_hear_outcome (sim_t *self, uint32_t peer, const sim_said_t *said)
         return;
     uint64_t place = reply->cursor;
     //  The request may have reached another broker, or another client may have collected in
-    //  between; then the outcomes start again
+    //  between; then the outcomes start again (PROTOCOL.md, "Collecting outcomes")
     bool again = said->number != client->number || said->turn != client->turn;
     client->number = said->number;
     client->turn = said->turn;
     //  The cursor may be ahead of the outcomes received on this connection, because some
-    //  acknowledged ones may have been on their way
+    //  acknowledged ones may have been on their way (PROTOCOL.md, "Collecting outcomes")
     bool next = place == client->received + 1 || place == client->cursor + 1
                 || (place > client->received && place <= client->cursor);
     sim_check (self, again || (client->fresh ? place > client->cursor : next), "S10",

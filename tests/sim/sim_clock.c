@@ -40,6 +40,8 @@ s_judge (sim_t *self, int64_t now, bool new_boot)
     int64_t truth = self->now / 1000 - last->at;
     sim_check (self, now > core->replayed_until, "S16",
                "the broker's time goes back, from %ld to %ld", core->replayed_until, now);
+    //  After a reboot, or without durable readings of the clocks, the wall clock measures
+    //  the downtime, to within a second (PROTOCOL.md, "Restart of the broker")
     if (last->block == 0 || last->block > self->disk.durable) {
         last->unsure += UNKNOWN_MS;  //  The last times of the clocks were not durable
         return;

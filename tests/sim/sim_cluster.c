@@ -133,13 +133,15 @@ s_judge_leader (sim_cluster_t *self, node_t *node)
     node->led = term;
     node->offered = replica_last (node->replica);
     //  A broker that has heard of no leader since its start asks the clocks of its machine
+    //  (PROTOCOL.md, "Restart of the broker")
     sim_check (self->sim, !node->timed || (node->late >= 0 && node->late < LATE_MS), "C5",
                "%s leads with a time that is %ld ms late", node->address, node->late);
     node->timed = true;
     self->sim->counts.recoveries++;
     sim_story (self->sim, node->address, 0, "leads in term %lu, from block %lu on", term,
                node->offered + 1);
-    //  A former leader that was suspended may still consider itself the leader
+    //  A former leader that was suspended may still consider itself the leader, but no
+    //  majority stores its blocks (cluster.md, "Clusters")
     if (term < self->leaders)
         return;
     sim_check (self->sim, node->offered >= self->known, "S1",
@@ -256,7 +258,7 @@ s_act (sim_cluster_t *self)
 //  Faults
 
 //  Returns true if the loss of one disk would lose no data: at least three brokers vote,
-//  and all of them have every committed block.
+//  and all of them have every committed block (cluster.md, "Disk failures").
 
 static bool
 s_is_whole (const sim_cluster_t *self)

@@ -3,8 +3,9 @@
 //
 //  C6   a member that keeps its identity after damage keeps its vote and its blocks
 //
-//  A rollback of a whole member can be detected only by a message of the leader. So it is
-//  injected into a healthy cluster, and further faults follow after the first such message.
+//  A rollback of a whole member can be detected only by a message of the leader
+//  (storage.md, "What cannot be detected"). So it is injected into a healthy cluster, and
+//  further faults follow after the first such message.
 
 #include "tests/sim/sim_files.h"
 #include "tests/sim/sim_part.h"

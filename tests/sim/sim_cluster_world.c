@@ -52,6 +52,7 @@ s_save (void *argument, const hard_state_t *hard_state, bool restart)
     if (hard_state->voted_for && hard_state->voted_for != node->hard_state.voted_for
         && !node->cluster->calm && sim_random (chance, 4) == 0)
         node->kill_at = node->cluster->now + (int64_t) sim_random (chance, 20000);
+    //  A member that was rolled back catches up (cluster.md, "Disk failures")
     sim_check (node->cluster->sim, node->rolled_back || !hard_state->lost.index, "C6",
                "%s lacks a block that it has acknowledged", node->address);
     if (hard_state->current_term != node->hard_state.current_term)

@@ -15,7 +15,7 @@
 static uint64_t s_before [GROUPS];
 static uint64_t s_old [GROUPS];  //  Expired dead tasks of each group
 static int64_t s_swept_at;
-static bool s_needed;  //  Other tasks needed some of the dead tasks
+static uint32_t s_needed [GROUPS];  //  Dead tasks of each group that had to be kept
 
 bool
 sim_dead_many (const sim_t *self, uint32_t slot)
@@ -36,6 +36,22 @@ s_count_old (const sim_t *self, const group_t *group)
     return count;
 }
 
+//  Counts the dead tasks that are kept beyond `max_dead`: dependencies (PROTOCOL.md,
+//  "Dependencies"), and tasks that ended in an at-most-once step (retries.md, "Dead
+//  tasks").
+
+static uint32_t
+s_count_needed (const core_t *core, const group_t *group)
+{
+    uint32_t count = 0;
+    for (uint32_t slot = group->dead.head; slot; slot = row_task (core, slot)->node.next) {
+        const task_t *task = row_task (core, slot);
+        count += undecided_is (core, task)
+                 || depends_source (&core->depends, after_key (task->id, false));
+    }
+    return count;
+}
+
 void
 sim_dead_before (sim_t *self)
 {
@@ -45,13 +61,14 @@ sim_dead_before (sim_t *self)
     for (uint32_t slot = 1; slot <= groups->groups.capacity; slot++) {
         s_before [slot] = groups->groups.pool [slot].forgotten;
         s_old [slot] = s_count_old (self, &groups->groups.pool [slot]);
+        s_needed [slot] = s_count_needed (self->broker.core, &groups->groups.pool [slot]);
     }
     s_swept_at = self->broker.core->swept_at;
-    s_needed = self->broker.core->depends.sources.count > 0;
 }
 
 //  Returns the number of dead tasks that a group has deleted in the last run of the core.
-//  Checks that the group has deleted none that it could still keep (max_dead).
+//  Checks that the group has deleted none that it could still keep (max_dead); expired ones
+//  go in any case (concepts.md, "Retention").
 
 static uint64_t
 s_forgotten (sim_t *self, uint32_t slot)
@@ -68,7 +85,7 @@ s_forgotten (sim_t *self, uint32_t slot)
 }
 
 //  Checks that a group has at most `max_dead` dead tasks after a search for expired
-//  tasks, unless other tasks depended on them. Undecided tasks do not count.
+//  tasks, besides those that were needed before or after the run.
 
 static void
 s_judge_sweep (sim_t *self, uint32_t slot)
@@ -76,14 +93,12 @@ s_judge_sweep (sim_t *self, uint32_t slot)
     const core_t *core = self->broker.core;
     const group_t *group = &core->groups.groups.pool [slot];
     uint64_t most = groups_settings (&core->groups, slot).max_dead;
-    if (core->swept_at <= s_swept_at || s_needed || !most)
+    if (core->swept_at <= s_swept_at || !most)
         return;
-    uint32_t undecided = 0;
-    for (uint32_t task = group->dead.head; task; task = row_task (core, task)->node.next)
-        undecided += undecided_is (core, row_task (core, task));
-    sim_check (self, group->dead.count - undecided <= most, "S12",
-               "group %s keeps %u dead tasks, of %lu", group->name, group->dead.count,
-               most);
+    sim_check (self,
+               group->dead.count <= most + s_needed [slot] + s_count_needed (core, group),
+               "S12", "group %s keeps %u dead tasks, of %lu", group->name,
+               group->dead.count, most);
 }
 
 //  Marks the dead tasks that groups have deleted in this run, which must be tasks without

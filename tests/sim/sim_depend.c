@@ -4,7 +4,8 @@
 //  When the core accepts a push, the simulator records the dependencies of its tasks.
 //  When the core sends a task to a worker, and again after each crash, the simulator
 //  checks that the dependencies of the task have ended. A dependency that was retried
-//  since then is not checked, because its earlier end is no longer known.
+//  since then is not checked, because its earlier end is no longer known (PROTOCOL.md,
+//  "Dependencies").
 
 #include "tests/sim/sim_depend.h"
 
@@ -139,7 +140,8 @@ s_look_at_task (sim_t *self, uint64_t id, s_ends_t *ends)
 }
 
 //  Counts how the tasks of a batch have ended, as dependencies of a later task. Tasks
-//  that a client had collected before the later task was pushed may be missing.
+//  that a client had collected before the later task was pushed may be missing
+//  (PROTOCOL.md, "Collecting outcomes").
 
 static void
 s_look_at_batch (sim_t *self, uint64_t batch, s_ends_t *ends)
@@ -176,6 +178,16 @@ s_look (sim_t *self, const sim_truth_t *truth)
     return ends;
 }
 
+bool
+sim_depend_bars (sim_t *self, const sim_truth_t *truth)
+{
+    if (!sim_depend_waits (truth) || truth->after.when == AFTER_ANY)
+        return false;
+    s_ends_t ends = s_look (self, truth);
+    return truth->after.when == AFTER_SUCCESS ? ends.badly + ends.unknown > 0
+                                              : !ends.open && ends.badly == 0;
+}
+
 //  Counts how the dependencies of a task have ended, and checks that none is unfinished
 //  or missing.
 
@@ -198,6 +210,7 @@ sim_depend_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     if (!sim_depend_waits (truth))
         return;
     s_ends_t ends = s_judge (self, truth);
+    //  A task that follows its key runs after any outcome (PROTOCOL.md, "Terms")
     sim_check (self,
                truth->after.when == AFTER_ANY || truth->follows || ends.unknown > 0
                    || (truth->after.when == AFTER_SUCCESS) == (ends.badly == 0),
@@ -322,7 +335,7 @@ sim_depend_aborted (sim_t *self, uint64_t id)
 }
 
 //  Checks that a batch with too many dead tasks has no unfinished tasks, except tasks
-//  that were retried afterwards.
+//  that were retried afterwards (PROTOCOL.md, "Batches").
 
 static void
 s_judge_aborted (sim_t *self, const batch_t *batch)
@@ -336,7 +349,8 @@ s_judge_aborted (sim_t *self, const batch_t *batch)
     }
 }
 
-//  Checks that a batch completes only once, unless one of its tasks is retried.
+//  Checks that a batch completes only once, unless one of its tasks is retried
+//  (PROTOCOL.md, "Batches").
 
 static void
 s_judge_complete (sim_t *self, const batch_t *batch)

@@ -18,6 +18,9 @@ void sim_depend_write (const sim_after_t *after, uint32_t index, stint_writer_t 
 //  Returns true if a task waits for others, or has waited.
 bool sim_depend_waits (const sim_truth_t *truth);
 
+//  Returns true if the ends of its dependencies may rule out that a task runs.
+bool sim_depend_bars (sim_t *self, const sim_truth_t *truth);
+
 //  Returns a random message that changes a batch. After the last fault it seals a batch
 //  on which other tasks depend, so that these tasks can end.
 sim_message_t sim_depend_draw_batch (const sim_t *self, uint64_t *chance);

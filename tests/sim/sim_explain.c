@@ -10,6 +10,7 @@
 #include "broker/core/query/explain.h"
 #include "broker/core/state/breaker.h"
 #include "broker/core/state/group_prefers.h"
+#include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
 #define SELDOM 8  //  One run of the core in so many is checked
@@ -39,9 +40,8 @@ s_some_task (sim_t *self)
 }
 
 //  Returns true if the next run of the core will change nothing that the explanation
-//  depends on: no worker is lost, and no time limit or waiting time ends. Workers that
-//  could run none of the tasks that prefer them are asked again after a while: see
-//  groups_rest.
+//  depends on: no worker is lost, and no time limit or waiting time ends. Gates tell only
+//  what holds at present (PROTOCOL.md, "Other queries").
 
 static bool
 s_settled (const core_t *core, int64_t now)
@@ -54,7 +54,7 @@ s_settled (const core_t *core, int64_t now)
            && core->groups.needs.reserved == 0
            && breaker_at (&core->sessions, &core->groups) > now
            && !core->depends.doomed.head && !core->depends.held.head
-           && !core->batches.aborts.head && !core->groups.prefers.resting.head
+           && !core->batches.aborts.head
            && (dues->count == 0 || tasks [dues->slots [0]].due > now)
            && (!oldest
                || core_patience (core, sessions_gone_at (&core->sessions, oldest)) > now);
@@ -98,10 +98,23 @@ sim_explain_before (sim_t *self)
                "task %lu can start, and %u things are in its way", task->id, gates);
 }
 
+static void
+s_judge_waiting (sim_t *self, uint32_t slot)
+{
+    core_t *core = self->broker.core;
+    const task_t *task = row_task (core, slot);
+    if (!slot || sim_prefers_is_behind (core, task))
+        return;
+    uint32_t gates = explain_task (core, NULL, self->broker.now, slot);
+    sim_check (self, gates > 0, "L5", "task %lu waits, and nothing is in its way",
+               task->id);
+}
+
 //  Checks that a task with a reason not to start has not started in the run, and that a
 //  task which still waits after the run has such a reason. If the core shortens the
 //  heartbeat interval, it may declare a worker lost in the same run, which can change the
-//  state of the task. The core may also dismiss an idle worker, and then admit another.
+//  state of the task (PROTOCOL.md, "Heartbeats (Paranoid Pirate)"). The core may also
+//  dismiss an idle worker, and then admit another (stint-worker.md, "Failing workers").
 
 void
 sim_explain_after (sim_t *self, bool done)
@@ -116,14 +129,13 @@ sim_explain_after (sim_t *self, bool done)
                "L5", "task %lu started, though %u things were in its way", s_before.id,
                s_before.gates);
     //  A task may have left its queue for a free worker that it prefers, and which has
-    //  taken another one since: then the next run, which is due at once, returns it to the
-    //  queue
+    //  taken another one since (PROTOCOL.md, "Preferred workers"): then the next run, which
+    //  is due at once, returns it to the queue
     bool rests = done && groups_prefers_at (&core->groups) > self->broker.now;
-    uint32_t slot = rests ? s_some_task (self) : 0;
-    const task_t *task = &core->tasks.tasks.pool [slot];
-    if (!slot)
+    const prefers_t *prefers = &core->groups.prefers;
+    if (!rests)
         return;
-    uint32_t gates = explain_task (core, NULL, self->broker.now, slot);
-    sim_check (self, gates > 0, "L5", "task %lu waits, and nothing is in its way",
-               task->id);
+    s_judge_waiting (self, s_some_task (self));
+    if (prefers->resting.count > 0 && prefers->waits.count > 0)
+        s_judge_waiting (self, prefers->tasks.pool [prefers->waits.slots [0]].task);
 }

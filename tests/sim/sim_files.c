@@ -100,7 +100,8 @@ s_open (const s_store_t *self, store_position_t *position)
 static const char *
 s_damage (s_store_t *self, s_fault_t fault)
 {
-    //  A roll-back to what a lagging stint.store records cannot be detected
+    //  A roll-back to what a lagging stint.store records cannot be detected (storage.md,
+    //  "What cannot be detected")
     uint64_t file = self->lags && fault == S_OLDER ? 0 : sim_random (&self->chance, 3);
     if (file == 0) {
         s_damage_position (self, &self->files.witness, fault);

@@ -22,6 +22,7 @@ sim_full_tell (sim_t *self)
     disk_note (core, room, 0);
     sim_check (self, disk_is_full (core) || room >= reserve, "S16",
                "the disk has room for %lu bytes, and nobody has noticed", room);
+    //  Results that wait at their workers go first (storage.md, "The disk is full")
     sim_check (self, !disk_is_full (core) || disk->full || core->disk.deferred, "L6",
                "the disk has room again, and nobody has noticed");
     bool waits = core->disk.deferred || core->disk.recalling;

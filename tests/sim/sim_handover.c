@@ -163,6 +163,8 @@ static void
 s_tick (const char *what)
 {
     int64_t waited = s_now () - s_scene.excused_at;
+    //  After the loss of a worker, the broker waits for its programs (PROTOCOL.md,
+    //  "Cancelled attempts")
     sim_check (s_flow.sim, waited < SOON_MS + (s_scene.lost ? 2 * REVOKE_MS : 0), "L1",
                "%s has not begun after %ld ms", what, waited);
     flow_pass (&s_flow, TICK_MS);
@@ -339,6 +341,7 @@ s_play_old_program (void)
             s_scene.excused_at = s_now ();
         s_tick (what);
         bool given = s_scene.programs [NEXT].attempt.fence > 0;
+        //  After a restart a retry may start, but runs no step (step-rules.md, "Clean-up")
         sim_check (s_flow.sim,
                    !given || !runs || verdict != LEASE_RETRY || s_scene.restarted, "S21",
                    "a backoff ends while the old program runs");

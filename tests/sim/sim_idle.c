@@ -45,6 +45,8 @@ sim_idle_live (sim_t *self)
         accepted += taken;
         sim_story (self, "client", 0, "pushes to batch %lu after %ld ms: %s", task.batch,
                    pause_ms, taken ? "accepted" : "refused");
+        //  An open batch keeps its results until it has been unused for an hour
+        //  (concepts.md, "Retention")
         sim_check (self, taken || task.batch || pause_ms < HOUR_MS, "S29",
                    "a push is refused, although no result is wanted");
         sim_check (self, core_totals (core).tasks <= settings.max_tasks, "S12",

@@ -109,6 +109,8 @@ s_judge_failure (sim_t *self, uint32_t index, const task_t *task)
     sim_check (self, task->failures == failures + counts, "S7",
                "task %lu failed %u times, then %u times", task->id, failures,
                task->failures);
+    //  A deferral is no attempt, but a task with steps has begun (retries.md, "Fail
+    //  permanently or defer")
     bool begun = counts || (attempts == 1 && steps_last (&core->steps, task->id));
     sim_check (self, task->attempts == attempts - !begun, "S7",
                "task %lu had %u attempts, then %u", task->id, attempts, task->attempts);
@@ -190,6 +192,7 @@ s_judge_item (sim_t *self, uint32_t index)
         return;
     bool matches = self->before.tasks [index].matches;
     //  The end of another task in the message may release the next one of its order
+    //  (ordering.md, "Run tasks one at a time")
     bool same =
         task->state == state || (state == STINT_BLOCKED && !task_ended (task->state));
     sim_check (self,
@@ -321,7 +324,8 @@ sim_truth_after (sim_t *self, const sim_message_t *message, uint32_t session)
     else if (message->command == STP_BATCH && self->broker.effects.count > 0) {
         const effects_t *effects = &self->broker.effects;
         const reply_t *last = &effects->replies [effects->count - 1];
-        if (last->command == STP_ACCEPTED && !message->id)  //  A retry unseals children
+        //  The retry of a parent unseals its cancelled children (PROTOCOL.md, "Children")
+        if (last->command == STP_ACCEPTED && !message->id)
             sim_depend_set (self, message, last);
     }
     else if (message->command == STP_PUSH && !message->broken) {
@@ -346,6 +350,25 @@ sim_truth_after (sim_t *self, const sim_message_t *message, uint32_t session)
 //  ---------------------------------------------------------------------------------
 //  Replies of the core
 
+//  Checks that tasks start in the order of their pushes, unless they had to wait for a
+//  time, an order, a worker (PROTOCOL.md, "Preferred workers"), other tasks (PROTOCOL.md,
+//  "Dependencies") or their batch (PROTOCOL.md, "Paused batches").
+
+static void
+s_judge_turn (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
+{
+    if (truth->given || truth->delay || truth->terms.order || truth->terms.prefers
+        || truth->retried || sim_depend_waits (truth))
+        return;
+    uint32_t lane = truth->terms.priority * 1u * SIM_NAMES + truth->terms.key;
+    lane = lane * SIM_NEEDS + truth->terms.needs;
+    uint64_t *first = &self->broker.first_given [reply->group][lane];
+    sim_check (self, reply->id > *first || truth->aside, "S9",
+               "task %lu of %s comes behind task %lu", reply->id, sim_groups [truth->group],
+               *first);
+    *first = reply->id > *first ? reply->id : *first;
+}
+
 static void
 s_judge_task (sim_t *self, sim_said_t *said)
 {
@@ -363,27 +386,21 @@ s_judge_task (sim_t *self, sim_said_t *said)
     sim_check (self, strcmp (name, sim_groups [truth->group]) == 0, "S2",
                "task %lu of %s is given out as one of %s", reply->id,
                sim_groups [truth->group], name);
+    //  Only RETRY lets a task run after its end (PROTOCOL.md, "One result for each task")
     sim_check (self, !truth->told || (truth->retried && truth->told != STINT_DONE), "S4",
                "task %lu is given out after its end", reply->id);
     sim_check (self, !sim_stale_held (self, truth), "L2",
                "task %lu is run again, though worker %u has it", reply->id,
                truth->adopter - 1);
-    //  A crash may set the clock back to the last time in the journal; a delay that was
-    //  over stays over
+    //  A reboot may set the clock back to the last time in the journal (PROTOCOL.md,
+    //  "Restart of the broker"), and RETRY makes a task ready at once (PROTOCOL.md, "From a
+    //  client")
     sim_check (self,
                truth->due || truth->retried
                    || broker->now >= truth->taken_at + (int64_t) truth->delay,
                "S9", "task %lu is early", reply->id);
     truth->due = true;
-    if (!truth->given && !truth->delay && !truth->terms.order && !truth->terms.prefers
-        && !truth->retried && !sim_depend_waits (truth)) {
-        uint32_t lane = truth->terms.priority * 1u * SIM_NAMES + truth->terms.key;
-        lane = lane * SIM_NEEDS + truth->terms.needs;
-        uint64_t *first = &broker->first_given [reply->group][lane];
-        sim_check (self, reply->id > *first || truth->aside, "S9",
-                   "task %lu of %s comes behind task %lu", reply->id, name, *first);
-        *first = reply->id > *first ? reply->id : *first;
-    }
+    s_judge_turn (self, truth, reply);
     sim_terms_given (self, truth, reply);
     sim_blame_given (self, reply);
     sim_breaker_given (self, reply);
@@ -577,6 +594,8 @@ s_judge_outcome (sim_t *self, const sim_said_t *said)
 {
     const reply_t *reply = &said->reply;
     uint64_t fence = said->body.fence;
+    //  A retried or deleted task leaves an empty place, and a retried one gets a new place
+    //  (PROTOCOL.md, "One result for each task")
     if (reply->batch && !reply->id) {
         sim_seen (self, RARE_EMPTY_PLACE);
         return;

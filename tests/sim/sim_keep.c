@@ -44,7 +44,8 @@ sim_keep_taken (sim_t *self, const sim_message_t *message, uint64_t first)
 }
 
 //  Checks one task of a batch that keeps its results. If a task of a complete batch is
-//  retried, the batch keeps only the tasks that still exist.
+//  retried, the batch keeps only the tasks that still exist (PROTOCOL.md, "Continuing a
+//  batch"). DROP deletes any ended task (PROTOCOL.md, "Selecting tasks").
 
 void
 sim_keep_look (sim_t *self, sim_truth_t *truth, const task_t *task)

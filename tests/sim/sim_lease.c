@@ -143,6 +143,7 @@ s_change (sim_t *self, known_t *task, uint64_t lease_ms)
     bool keeps = act <= 1, ends = act >= 3;
     int64_t now = self->broker.now, until = keeps ? now + (int64_t) lease_ms : 0;
     stint_item_t item = {.id = task->id, .fence = task->before, .delay = lease_ms};
+    //  "delete" also works after the end of a lease (PROTOCOL.md, "Timed leases")
     sim_check (
         self, act == 4 || s_send_change (self, operations [act], &item, false)->count == 0,
         "S43", "an earlier receipt of task %lu works for %s", task->id, operations [act]);

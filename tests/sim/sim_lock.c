@@ -135,6 +135,12 @@ sim_lock_hear (sim_t *self, uint32_t peer, const reply_t *reply)
     }
 }
 
+bool
+sim_lock_releases (const sim_message_t *message)
+{
+    return message->command == STP_LOCK && message->setting == RELEASE;
+}
+
 void
 sim_lock_write (const sim_message_t *message, stint_writer_t *out)
 {
@@ -186,7 +192,8 @@ s_holder (const sim_t *self, uint8_t name, uint64_t token)
 
 //  Returns true if it is correct that a lock has no holder any more: the message has
 //  released or broken the lock or ended the holder's session, or the holder is lost and
-//  the delay after its loss is over, or the lease that its client was told is over.
+//  the delay after its loss is over (PROTOCOL.md, "Losing"), or the lease that its client
+//  was told is over (PROTOCOL.md, "Leases").
 
 static bool
 s_may_end (const sim_t *self, const sim_grant_t *grant, const sim_message_t *message,
@@ -217,7 +224,7 @@ s_runs (const sim_t *self, const locker_t *holder)
 
 //  Checks that the broker had a valid reason to take a lock from its holder: the holder
 //  was silent for a whole lease, did not return after a restart, or had bound the lock to
-//  a task attempt that has ended.
+//  a task attempt that has ended (PROTOCOL.md, "Losing").
 
 static void
 s_judge_lost (sim_t *self, const sim_grant_t *grant, const locker_t *holder)

@@ -15,6 +15,9 @@ void sim_lock_join (sim_t *self, uint32_t peer, uint64_t request);
 //  Handles a reply about a lock at the client that has received it.
 void sim_lock_hear (sim_t *self, uint32_t peer, const reply_t *reply);
 
+//  Returns true if a message releases a lock.
+bool sim_lock_releases (const sim_message_t *message);
+
 //  Encodes a simulated LOCK message for the broker.
 void sim_lock_write (const sim_message_t *message, stint_writer_t *out);
 

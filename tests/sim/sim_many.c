@@ -38,17 +38,23 @@ s_possible (stp_command_t command, uint8_t state)
 }
 
 static bool
+s_is_in_range (const core_t *core, const sim_message_t *message, const task_t *task)
+{
+    const char *group = core->groups.groups.pool [task->group].name;
+    uint64_t batch = core->batches.batches.pool [task->batch].id;
+    return strcmp (group, sim_groups [message->group]) == 0
+           && (!message->batch || (task->batch && batch == message->batch));
+}
+
+static bool
 s_selects (const core_t *core, const sim_message_t *message, const task_t *task)
 {
     if (!s_possible (message->command, task->state))
         return false;
     if (!message->more)
         return task->id == message->id;
-    const char *group = core->groups.groups.pool [task->group].name;
-    uint64_t batch = core->batches.batches.pool [task->batch].id;
-    return strcmp (group, sim_groups [message->group]) == 0 && task->id > message->cursor
-           && (!message->setting || task->state == message->setting)
-           && (!message->batch || (task->batch && batch == message->batch));
+    return s_is_in_range (core, message, task) && task->id > message->cursor
+           && (!message->setting || task->state == message->setting);
 }
 
 void
@@ -167,9 +173,10 @@ s_is_doomed (const depends_t *depends, uint64_t id)
 }
 
 //  Checks a task that remains cancelled after a RETRY: the task because of which it was
-//  cancelled must not have been retried, unless this task is about to follow, another one
-//  may have its unique key, its group may have had no room for its need, or the retried
-//  task is about to be cancelled again.
+//  cancelled must not have been retried, unless this task is about to follow (PROTOCOL.md,
+//  "Selecting tasks"), another one has its unique key (PROTOCOL.md, "Selecting tasks"), its
+//  group may have had no room for its need (ordering.md, "Limits on different needs"), or
+//  the retried task is about to be cancelled again (PROTOCOL.md, "Dependencies").
 
 static void
 s_judge_left_behind (sim_t *self, const task_t *task)
@@ -184,13 +191,17 @@ s_judge_left_behind (sim_t *self, const task_t *task)
         core->limits.needs && kinds_terms (&core->groups.kinds, task->kind)->needs.size > 0;
     bool over =
         !source || task_ended (source->state) || s_is_doomed (&core->depends, source->id);
-    sim_check (self, over || follows || unique || limited, "S21",
+    if (over || follows || limited)
+        return;
+    sim_check (self, unique, "S21",
                "task %lu remains cancelled, and task %lu before it was retried", task->id,
                broken >> 1);
+    sim_unique_left_out (self, task->id);
 }
 
 //  Checks the tasks that a RETRY has brought back because they were cancelled because of a
-//  retried one. Returns their number.
+//  retried one. Returns how many of them the answer counts (PROTOCOL.md,
+//  "Selecting tasks").
 
 static uint64_t
 s_judge_followers (sim_t *self, const sim_message_t *message)
@@ -208,19 +219,22 @@ s_judge_followers (sim_t *self, const sim_message_t *message)
                    "task %lu was brought back by others and depends on none", before->id);
         s_judge_retried (self, message, before, task);
         sim_seen (self, RARE_AFTER_FOLLOWS);
-        count++;
+        count += (!message->more || s_is_in_range (self->broker.core, message, task))
+                 && !sim_scope_hides (self, self->before.right, task)
+                 && !s_is_doomed (&self->broker.core->depends, task->id);
     }
     return count;
 }
 
-//  Checks a selected task that was not retried: another task has its unique key, its
-//  dependencies rule it out, or another task cleans up after it.
+//  Checks a selected task that was not retried: another task has its unique key
+//  (PROTOCOL.md, "Selecting tasks"), its dependencies rule it out (PROTOCOL.md,
+//  "Dependencies"), or another task cleans up after it (step-rules.md, "Clean-up").
 
 static void
 s_judge_left_out (sim_t *self, uint64_t id)
 {
     const sim_truth_t *truth = sim_truth_of (self, id);
-    if (truth && sim_depend_waits (truth) && truth->after.when != AFTER_ANY)
+    if (truth && sim_depend_bars (self, truth))
         sim_seen (self, RARE_AFTER_BARRED);
     else if (!sim_clean_up_bars (self, id))
         sim_unique_left_out (self, id);
@@ -248,18 +262,20 @@ sim_many_after (sim_t *self, const sim_message_t *message)
     const reply_t *reply = s_answer (self, message);
     if (!reply && message->command == STP_RETRY)
         s_judge_refused (self, message);
+    const depends_t *depends = &self->broker.core->depends;
     uint64_t last = reply ? reply->id : 0;
     uint64_t count = 0;
     for (uint32_t index = 0; index < self->before.chosen_count; index++) {
         const task_t *before = &self->before.chosen [index];
         const task_t *task = sim_task (self, before->id);
         if (before->id > last) {
-            //  The cancelled task may have been its last dependency, which releases it
+            //  The cancelled task may have been its last dependency, which releases it, and
+            //  a retry brings back dependents (PROTOCOL.md, "Dependencies")
             bool freed = message->command == STP_CANCEL && before->state == STINT_BLOCKED;
             if (message->command == STP_RETRY && before->waits && task
                 && task->state != before->state) {
                 s_judge_retried (self, message, before, task);
-                count++;
+                count += !s_is_doomed (depends, before->id);
                 continue;
             }
             sim_check (self, task && (task->state == before->state || freed), "S17",
@@ -270,7 +286,7 @@ sim_many_after (sim_t *self, const sim_message_t *message)
             s_judge_left_out (self, before->id);
             continue;
         }
-        count++;
+        count += message->command != STP_RETRY || !s_is_doomed (depends, before->id);
         if (message->command == STP_RETRY)
             s_judge_retried (self, message, before, task);
         else if (message->command == STP_DROP)
@@ -279,12 +295,10 @@ sim_many_after (sim_t *self, const sim_message_t *message)
             s_judge_cancelled (self, before, task);
     }
     //  A blocked task may become ready because of the task that was cancelled before it
+    //  (PROTOCOL.md, "Selecting tasks")
     bool freed = message->command == STP_CANCEL && message->more && message->setting;
-    uint64_t followers = s_judge_followers (self, message);
-    bool follows =
-        message->command == STP_RETRY && reply && reply->count <= count + followers;
-    sim_check (
-        self, !reply || reply->count == count || (freed && reply->count > count) || follows,
-        "S17", "%lu tasks were changed, of %lu", reply->count, count);
+    uint64_t changed = count + s_judge_followers (self, message);
+    sim_check (self, !reply || reply->count == changed || (freed && reply->count > changed),
+               "S17", "%lu tasks were changed, of %lu", reply->count, changed);
     sim_check (self, count <= MANY_MAX, "S12", "%lu tasks were changed at once", count);
 }

@@ -51,7 +51,8 @@ sim_memory_tell (sim_t *self)
         sim_seen (self, RARE_MEMORY_FULL);
 }
 
-//  With so small a budget, evictions begin at half of it.
+//  With so small a budget, evictions begin at half of it (operations.md, "The memory
+//  budget").
 
 bool
 sim_memory_is_short (const core_t *core, uint32_t tasks)
@@ -69,6 +70,7 @@ sim_memory_before (const sim_t *self, const sim_message_t *message)
     const core_t *core = self->broker.core;
     s_before.used = memory_budget_used (core);
     s_before.next_id = core->next_id;
+    //  Children are refused later than other tasks (operations.md, "The memory budget")
     s_before.pushes = message && message->command == STP_PUSH
                       && !sim_children_owner (self, message->batch);
 }

@@ -112,6 +112,8 @@ bool
 sim_needs_room (sim_t *self, uint32_t session, uint8_t needs)
 {
     const s_words_t *need = &s_needs [needs];
+    //  A reserved worker may refuse other tasks that take an amount (PROTOCOL.md,
+    //  "Reservations")
     bool reserved = self->broker.core->sessions.offers [session].kept_for > 0;
     return s_fits (self, session, needs, false) && !(reserved && (need->gpu || need->mem));
 }

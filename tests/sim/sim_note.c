@@ -7,7 +7,7 @@
 
 //  Checks that the broker shows the progress that the running attempt of a task has
 //  reported last. The progress may be missing only if the broker's table of progress
-//  notes was full.
+//  notes was full (PROTOCOL.md, "One result for each task").
 
 static void
 s_judge (sim_t *self, uint64_t id, uint64_t running, const task_note_t *note)

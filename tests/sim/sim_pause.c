@@ -17,7 +17,7 @@ sim_pause_given (sim_t *self, const reply_t *reply)
 }
 
 //  Records which tasks were set aside for a paused batch, because later tasks may start
-//  before them.
+//  before them (PROTOCOL.md, "Paused batches").
 
 void
 sim_pause_run (sim_t *self)

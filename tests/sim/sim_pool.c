@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The broker restarts and the pool is replaced in separate phases, because a broker that
-//  restarts forgets the launches of a killed pool.
+//  restarts forgets the launches of a killed pool (workers.md, "Graceful shutdown").
 
 #include "tests/sim/sim_pool.h"
 

@@ -50,7 +50,7 @@ s_coming (const sim_pool_t *self, const sim_site_t *site)
 }
 
 //  A pool that replaces a launch of its own keeps its share of the tasks, so other pools
-//  only count while its report is current.
+//  only count while its report is current (PROTOCOL.md, "Pools").
 
 void
 sim_pool_judge_launch (const sim_pool_t *self, const sim_site_t *site,
@@ -72,7 +72,7 @@ sim_pool_judge_launch (const sim_pool_t *self, const sim_site_t *site,
 }
 
 //  Returns true if a task lacks a worker that some site could still start. With a long
-//  goal, one worker that fits is enough.
+//  goal, one worker that fits is enough (workers.md, "Autoscaling with a pool").
 
 static bool
 s_lacks_worker (const sim_pool_t *self, const sim_pool_task_t *task)
@@ -89,7 +89,8 @@ s_lacks_worker (const sim_pool_t *self, const sim_pool_task_t *task)
     return room && !(self->patient && served);
 }
 
-//  Each dead host can cost a failed launch and its recall, and a full cluster a backoff.
+//  Each dead host can cost a failed launch and its recall, and a full cluster a backoff
+//  (workers.md, "The life of a launch").
 
 static int64_t
 s_bound (const sim_pool_t *self)
@@ -110,6 +111,9 @@ sim_pool_judge_waits (sim_pool_t *self)
 {
     uint64_t of_key [2];
     int64_t now = self->sim->broker.now;
+    //  Tasks that a limit holds back need no worker (workers.md, "Autoscaling with a
+    //  pool"), and pools pause while the broker recovers or another pool stops
+    //  (PROTOCOL.md, "Pools")
     bool may = s_startable (self, UINT32_MAX, of_key) > 0
                && now - self->disturbed_at > RECOVER_MS && now > self->sites [0].full_until
                && now > self->sites [1].full_until;

@@ -37,7 +37,7 @@ s_note (s_starts_t *starts, int64_t now, uint64_t block)
 
 //  Records the start of a task, and checks that no time span which ends with this start
 //  had more starts than the rate limit allows. When the limit has changed, earlier starts
-//  are ignored.
+//  are ignored (PROTOCOL.md, "Rates").
 
 static void
 s_judge (sim_t *self, s_starts_t *starts, uint64_t hourly, uint64_t burst, uint64_t id)
@@ -80,7 +80,8 @@ s_cut (s_starts_t *starts, uint64_t block)
         starts->count--;
 }
 
-//  After a crash, removes the recorded starts of tasks that are missing in the journal.
+//  After a crash, removes the recorded starts of tasks that are missing in the journal
+//  (PROTOCOL.md, "Rates").
 
 void
 sim_rate_recovered (const sim_t *self)

@@ -31,6 +31,7 @@ static void
 s_look (sim_t *self)
 {
     const core_t *core = self->broker.core;
+    //  History gives way when space is short (steps.md, "Limits")
     if (recap_budget (core) < core->recaps.bytes + ROOMY || disk_is_stalled (core)
         || disk_left_for_results (core) < ROOMY)
         s_forget (self);

@@ -5,10 +5,12 @@
 //  long as many messages, so most simulations check only one message in 16.
 
 #include "tests/sim/sim_refused.h"
+#include "tests/sim/sim_lock.h"
 
 #include <string.h>
 
-//  Leaves the events out, because a push that a limit refuses is one.
+//  Leaves the events out, because a push that a limit refuses is one (PROTOCOL.md, "Other
+//  queries").
 
 static uint64_t
 s_digest (const sim_t *self)
@@ -26,7 +28,7 @@ sim_refused_before (const sim_t *self)
 
 //  Returns the reply with which the core has refused a message, or null. If the core has
 //  also disconnected the sender, returns null, because the return of its tasks changes
-//  the state.
+//  the state (PROTOCOL.md, "Changed rights").
 
 static const reply_t *
 s_refusal (const sim_t *self, const sim_refused_t *before, const sim_message_t *message,
@@ -73,11 +75,12 @@ sim_refused_look (sim_t *self, const sim_refused_t *before, const sim_message_t 
     if (!refusal || !before->digest)
         return;
     //  Releasing a lost lock ends the delay that keeps its place, although it is answered
-    //  with "stale"
+    //  with "stale" (PROTOCOL.md, "Losing")
     bool full = refusal->command == STP_FULL;
-    if (!full && message->command == STP_LOCK && strcmp (refusal->code, "stale") == 0)
+    if (!full && sim_lock_releases (message) && strcmp (refusal->code, "stale") == 0)
         return;
-    //  After a restore, a step that runs only once is recorded as begun
+    //  After a restore, a step that runs only once is recorded as begun (PROTOCOL.md,
+    //  "Steps")
     if (!full && self->past.task && strcmp (refusal->code, "begun") == 0)
         return;
     sim_seen (self, RARE_REFUSED_ALL);

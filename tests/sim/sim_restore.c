@@ -147,7 +147,7 @@ s_copy (sim_t *self, stint_bytes_t file)
 }
 
 //  Returns true in the worlds whose restores find a wall clock that was never set. No
-//  backup is restored twice there.
+//  backup is restored twice there (operations.md, "Task ids and fencing tokens").
 
 static bool
 s_lacks_clock (const sim_t *self)
@@ -218,8 +218,8 @@ s_note_past (sim_t *self)
         past->batch = core->batches.next_id - 1;
 }
 
-//  Forgets what has happened to the tasks since the backup began. Only the pushes
-//  themselves are still known.
+//  Forgets what has happened to the tasks since the backup began (PROTOCOL.md, "After a
+//  restore"). Only the pushes themselves are still known.
 
 static void
 s_recall (sim_t *self)

@@ -160,6 +160,7 @@ sim_right_retried (sim_t *self, const sim_right_before_t *before, uint64_t id)
         return;
     uint64_t tasks = s_tasks (self, right);
     bool own = task && right_owns (right, kinds_terms (kinds, task->kind)->by);
+    //  Dependents follow a retried task up to twice the quota (PROTOCOL.md, "Quotas")
     bool had_room = !own || before->tasks < right->max_tasks;
     sim_check (self, tasks <= before->tasks || (had_room && tasks <= 2 * right->max_tasks),
                "S12", "a retry takes a key from %lu tasks to %lu, and it may have %lu",
@@ -169,6 +170,8 @@ sim_right_retried (sim_t *self, const sim_right_before_t *before, uint64_t id)
 void
 sim_right_ready (sim_t *self, const right_t *right, const sim_message_t *message)
 {
+    //  A worker loses the tasks of groups that it may no longer serve (PROTOCOL.md,
+    //  "Changed rights")
     if (message->command != STP_READY || !right
         || strcmp (right->groups [RIGHT_SERVE], "*") == 0)
         return;

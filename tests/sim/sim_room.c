@@ -7,6 +7,7 @@
 //  none while there was room.
 
 #include "tests/sim/sim_room.h"
+#include "broker/core/policy/room.h"
 
 #include "tests/sim/sim_children.h"
 #include "tests/sim/sim_memory.h"
@@ -16,11 +17,13 @@
 #define EVICTED_TASKS 1024   //  Most tasks that are checked; more than a small core holds
 #define SCHEDULED 1000       //  Most tasks that a schedule pushes at once, for missed runs
 #define PRODUCERS 32         //  Most producers that are checked
+#define OPEN_MS 3600000      //  Time for which an open batch keeps its results
 #define PUSH_AGAIN_MS 60000  //  Time in which a client may repeat a push
 
 typedef struct {
     uint64_t id;         //  Number of an ended task
     uint64_t batch;      //  Number of the task's batch; 0: none
+    int64_t until;       //  End of its retention
     const char *needed;  //  Reason why the task is still needed; null: none
 } s_task_t;
 
@@ -64,7 +67,7 @@ s_is_full (const core_t *core, uint32_t made, uint32_t tasks, uint64_t bytes)
 }
 
 //  Returns true if a task of the batch is unfinished, or if the batch is open and was used
-//  in the last minutes.
+//  in the last hour (concepts.md, "Retention").
 
 static bool
 s_goes_on (const core_t *core, int64_t now, uint32_t slot)
@@ -76,27 +79,33 @@ s_goes_on (const core_t *core, int64_t now, uint32_t slot)
             && !task_ended (tasks [task].state))
             return true;
     }
-    return !(batch->flags & BATCH_SEALED) && now < batch->at + 600000;
+    return !(batch->flags & BATCH_SEALED) && now < batch->at + OPEN_MS;
+}
+
+static const char *
+s_needed_by_batch (const core_t *core, int64_t now, uint32_t batch)
+{
+    if (!batch)
+        return NULL;
+    if (row_batch (core, batch)->collector)
+        return "its batch is collected";
+    return s_goes_on (core, now, batch) ? "its batch goes on" : NULL;
 }
 
 static const char *
 s_needed (const core_t *core, int64_t now, const task_t *task)
 {
-    const batch_t *batch = &core->batches.batches.pool [task->batch];
     const watch_t *watches = core->watches.pool;
     for (uint32_t slot = core->told.head; slot; slot = watches [slot].node.next) {
         if (watches [slot].id == task->id)
             return "a client is about to be told of its end";
     }
-    if (!task->batch)
-        return NULL;
-    if (batch->collector)
-        return "its batch is collected";
-    return s_goes_on (core, now, task->batch) ? "its batch goes on" : NULL;
+    return s_needed_by_batch (core, now, task->batch);
 }
 
 //  Records the producers whose clients may repeat a push: those that pushed recently, or
-//  were unable to because there was no broker, and have not said goodbye.
+//  were unable to because there was no broker, and have not said goodbye (PROTOCOL.md,
+//  "Repeating a push").
 
 static void
 s_note_producers (s_before_t *self, const core_t *core, int64_t now)
@@ -131,7 +140,7 @@ s_note (s_before_t *self, const core_t *core, int64_t now, uint32_t made, uint32
         if (task->id && task_ended (task->state) && self->count < EVICTED_TASKS)
             self->tasks [self->count++] =
                 (s_task_t){task->id, core->batches.batches.pool [task->batch].id,
-                           s_needed (core, now, task)};
+                           room_kept_until (core, task), s_needed (core, now, task)};
     }
 }
 
@@ -139,7 +148,7 @@ s_note (s_before_t *self, const core_t *core, int64_t now, uint32_t made, uint32
 //  evictions were correct. Reduces the list of recorded tasks to the evicted ones.
 
 static const char *
-s_judge (s_before_t *self, const core_t *core)
+s_judge (s_before_t *self, const core_t *core, int64_t now)
 {
     const totals_t *totals = &core->totals;
     uint64_t evicted = totals->evicted - self->totals.evicted;
@@ -150,7 +159,7 @@ s_judge (s_before_t *self, const core_t *core)
     if (any && !self->full)
         return "something was forgotten early, and there was room";
     if (core->tasks.tasks.count > core->limits.tasks && core->tasks.tasks.count > self->held
-        && !self->runs && !self->waits)
+        && !self->waits)
         return "a push was taken for which there was no room";
     for (uint32_t index = 0; index < self->producers; index++) {
         if (!producers_find (&core->producers, self->pushing [index]))
@@ -160,11 +169,18 @@ s_judge (s_before_t *self, const core_t *core)
         if (tasks_find (&core->tasks, self->tasks [index].id))
             continue;
         const s_task_t *task = &self->tasks [index];
-        if (task->needed && !self->runs)
+        //  A run also deletes tasks whose time is over (concepts.md, "Retention"), and may
+        //  first end the need: it loses a collector, cancels the rest of a batch, or tells
+        //  a client
+        bool released = self->runs
+                        && (task->until <= now
+                            || !s_needed_by_batch (
+                                core, now, batches_find (&core->batches, task->batch)));
+        if (task->needed && !released)
             return task->needed;
         //  A dependent task may have been evicted before it
         if (depends_source (&core->depends, after_key (task->id, false))
-            || (task->batch && !self->runs
+            || (task->batch
                 && depends_source (&core->depends, after_key (task->batch, true))))
             return "a task waits for it";
         self->tasks [gone++] = self->tasks [index];
@@ -183,6 +199,8 @@ sim_room_before (const sim_t *self, const sim_message_t *message)
     uint32_t made = message && message->command == STP_READY ? SIM_GROUPS : 1;
     sim_memory_before (self, message);
     s_before.runs = !message;
+    //  The results that would have made room may be needed by this push (concepts.md,
+    //  "Retention")
     s_before.waits = message
                      && (sim_after_any (&message->terms.after)
                          || sim_children_owner (self, message->batch));
@@ -220,7 +238,7 @@ sim_room_after (sim_t *self)
     if (totals->evicted_producers > s_before.totals.evicted_producers)
         sim_seen (self, RARE_PRODUCER_EVICTED);
     sim_memory_after (self);
-    const char *fault = s_judge (&s_before, core);
+    const char *fault = s_judge (&s_before, core, self->broker.now);
     sim_check (self, !fault, "S29", "forgotten to make room: %s", fault);
     if (totals->evicted == s_before.totals.evicted)
         return;
@@ -243,14 +261,17 @@ sim_room_taken (sim_t *self, const sim_message_t *message, const group_t *group)
         groups_settings (groups, (uint32_t) (group - groups->groups.pool));
     bool room =
         group_held (group) <= settings.max_tasks && group->bytes <= settings.max_bytes;
+    //  A full or draining group accepts the children of its own tasks (PROTOCOL.md,
+    //  "Children")
     if ((!room || settings.draining) && sim_children_needed (self, message)) {
         sim_seen (self, RARE_CHILDREN_NEEDED);
         return;
     }
     sim_check (self, !settings.draining, "S12", "group %s drains and takes a task",
                group->name);
-    //  A result that this push depends on could have been evicted until then. Children need
-    //  no room in a group that has no other ready tasks
+    //  The results that would have made room may be dependencies of this push (concepts.md,
+    //  "Retention"). Children need no room in a group that has no other ready tasks
+    //  (PROTOCOL.md, "Children")
     sim_check (self,
                room || sim_after_any (&message->terms.after)
                    || (sim_children_owner (self, message->batch)

@@ -25,27 +25,30 @@ sim_scale_ready (sim_t *self, const sim_message_t *message, uint32_t session)
     s_known [session].worker = message->id;
 }
 
-//  Returns true if this run of the core has dismissed a worker that had no task for its
-//  idle time. Such a worker leaves although its slots may look needed.
+//  Returns the slots that a group had when a worker was dismissed. The check follows the
+//  whole run of the core, which may have dismissed further workers.
 
-static bool
-s_has_dismissed_unused (const sim_t *self)
+static uint64_t
+s_slots_left (const sim_t *self, const reply_t *dismissal, uint32_t group)
 {
+    const core_t *core = self->broker.core;
     const effects_t *effects = &self->broker.effects;
-    for (size_t index = 0; index < effects->count; index++) {
-        const reply_t *reply = &effects->replies [index];
-        const session_t *session =
-            &self->broker.core->sessions.sessions.pool [reply->session];
-        if (reply->command == STP_DRAIN
-            && self->broker.now - session->busy_at >= sim_scale_idle (session->worker))
-            return true;
+    uint64_t slots = row_group (core, group)->slots;
+    for (const reply_t *later = effects->replies + effects->count - 1;
+         later->command != STP_DRAIN || later->session != dismissal->session; later--) {
+        const session_t *session = row_session (core, later->session);
+        const subscription_t *own =
+            sessions_subscriptions (&core->sessions, later->session);
+        for (uint32_t at = 0; later->command == STP_DRAIN && at < session->groups; at++)
+            slots += own [at].group == group ? session->capacity : 0;
     }
-    return false;
+    return slots;
 }
 
 //  Checks a worker that the core has dismissed because too many workers are idle. The
-//  worker must have no tasks and must have been connected for its idle time, and unless
-//  an unused worker leaves, the others must have slots for all running tasks.
+//  worker must have no tasks and must have been connected for its idle time. The others
+//  must have slots for all running tasks, unless this worker had no task in all that time
+//  (PROTOCOL.md, "Requested workers").
 
 void
 sim_scale_spared (sim_t *self, const reply_t *reply)
@@ -59,12 +62,13 @@ sim_scale_spared (sim_t *self, const reply_t *reply)
     sim_check (self, idle > 0 && self->broker.now - s_known [reply->session].since >= idle,
                "S12", "a worker is told to leave after %ld ms",
                self->broker.now - s_known [reply->session].since);
-    bool unused = s_has_dismissed_unused (self);
+    bool unused = self->broker.now - session->busy_at >= idle;
     for (uint32_t index = 0; !unused && index < session->groups; index++) {
         const group_t *group = &core->groups.groups.pool [own [index].group];
-        sim_check (self, group->counts [STINT_RUNNING] <= group->slots, "S12",
+        uint64_t slots = s_slots_left (self, reply, own [index].group);
+        sim_check (self, group->counts [STINT_RUNNING] <= slots, "S12",
                    "%u tasks of %s run, and a worker that leaves lets them %lu slots",
-                   group->counts [STINT_RUNNING], group->name, group->slots);
+                   group->counts [STINT_RUNNING], group->name, slots);
     }
     sim_seen (self, RARE_SPARED);
 }

@@ -205,7 +205,8 @@ s_judge_last (sim_t *self, uint32_t slot)
 }
 
 //  Returns how often a schedule was due since its previous state `before`, or -1 if the
-//  clock was changed by much in between. After a small change, each time still has one run.
+//  clock was changed by much in between (PROTOCOL.md, "Clock changes"). After a small
+//  change, each time still has one run.
 
 static int64_t
 s_times (const timetable_row_t *row, const record_schedule_t *before)
@@ -236,6 +237,7 @@ s_judge_times (sim_t *self, const timetable_row_t *row, const record_schedule_t 
         sim_seen (self, RARE_CAUGHT_UP);
     if (passed > 0)
         sim_seen (self, RARE_PASSED);
+    //  Only 1000 missed runs in a row are counted (PROTOCOL.md, "Runs")
     if (state->cut != before->cut)
         return;
     sim_check (self, times < 0 || runs + passed == (uint64_t) times, "S9",
@@ -244,7 +246,9 @@ s_judge_times (sim_t *self, const timetable_row_t *row, const record_schedule_t 
     sim_check (self, passed == 0 || state->missed != RECORD_MISSED_ALL, "S1",
                "schedule %s is to catch up with all, and missed %lu runs", row->name,
                passed);
-    //  After a small change of the clock, either of its settings may say when a run was due
+    //  A run may be late by a tenth of its interval (schedules.md, "Missed runs"). After a
+    //  small change of the clock, either of its settings may say when a run was due
+    //  (PROTOCOL.md, "Clock changes")
     const timetable_t *timetable = &self->broker.core->timetable;
     int64_t late =
         (row->cron.every_ms ? row->cron.every_ms : CRON_MINUTE_MS) / 10
@@ -258,8 +262,8 @@ s_judge_times (sim_t *self, const timetable_row_t *row, const record_schedule_t 
 
 //  Checks when a schedule that runs every minute will run next: at the next minute of the
 //  wall clock, or one minute later if the clock was set back and the schedule has already
-//  run in that minute. If the clock was set forward past a minute, the schedule must run
-//  immediately.
+//  run in that minute (PROTOCOL.md, "Clock changes"). If the clock was set forward past a
+//  minute, the schedule must run immediately.
 
 static void
 s_judge_next (sim_t *self, const timetable_row_t *row)
@@ -288,6 +292,8 @@ s_after_run (sim_t *self, bool done)
         s_judge_times (self, &pool [slot], &s_before.rows [slot]);
         s_judge_last (self, slot);
         bool due = !pool [slot].state.paused && pool [slot].wake <= self->broker.now;
+        //  A broker that stops pushes no runs, and a run waits for room in its group
+        //  (PROTOCOL.md, "Runs")
         sim_check (self, !done || core->draining || !due, "L1",
                    "schedule %s is late: its next run is at %ld", pool [slot].name,
                    pool [slot].next);

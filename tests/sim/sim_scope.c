@@ -118,10 +118,12 @@ sim_scope_look (sim_t *self, const right_t *right, const sim_message_t *message,
         return;
     bool hidden = (task && sim_scope_hides (self, right, task))
                   || s_hides_batch (self, right, message->batch);
-    //  A QUERY also names a group, and a RETRY a step, which may not exist
+    //  A QUERY also names a group, and a RETRY a step, which may not exist (PROTOCOL.md,
+    //  "Scope")
     bool from = message->command == STP_RETRY && message->sequence > 0;
     bool judges = task && message->command != STP_QUERY && !from;
     //  A repeated push gets its old answer, even if the key has lost rights since
+    //  (PROTOCOL.md, "Repeating a push")
     bool again = message->command == STP_PUSH
                  && self->before.next_task == self->broker.core->next_id;
     for (size_t at = self->before.replies; at < effects->count; at++) {

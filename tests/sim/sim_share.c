@@ -32,8 +32,10 @@ sim_share_given (sim_t *self, const reply_t *reply)
         && s_wants (core, known->streak_group))
         sim_seen (self, RARE_SHARED);
     const session_t *session = &core->sessions.sessions.pool [reply->session];
+    //  A suspect has its worker for itself, regardless of shares (PROTOCOL.md, "Lost
+    //  workers")
     if (session->trial == reply->fence)
-        return;  //  A suspected task has its worker for itself, regardless of shares
+        return;
     uint32_t capacity = session->capacity;
     if (known->streak_group != reply->group || known->streak_capacity < capacity)
         known->streak_capacity = capacity;
@@ -43,7 +45,7 @@ sim_share_given (sim_t *self, const reply_t *reply)
 
 //  Checks that a worker does not get tasks of the same group for too long while its other
 //  groups have tasks, too. The limit is twice the greatest weight of a group, because
-//  weights may change meanwhile.
+//  weights may change meanwhile (ordering.md, "Concurrency and rate limits").
 
 static void
 s_judge_streak (sim_t *self, uint32_t slot)

@@ -49,11 +49,12 @@ sim_stale_said (sim_t *self, const sim_said_t *said)
         s_judge_result (self, said, truth);
         return;
     }
-    //  The task may have expired, and its result may have been deleted
+    //  The task may have expired or been replaced (PROTOCOL.md, "Terms"), or was cancelled
+    //  with its batch (PROTOCOL.md, "Batches"), and may have been deleted since
     const task_t *task = sim_task (self, reply->id);
     bool timed = truth->terms.expires || truth->terms.deadline;
     if (task ? task->state == STINT_CANCELLED : timed || truth->replaced || truth->set)
-        return;  //  The task was cancelled, alone or with its batch
+        return;
     sim_check (self, truth->fence != reply->fence || !sim_stale_held (self, truth), "L2",
                "worker %u has task %lu, and is not let go on", said->link / 2, reply->id);
 }

@@ -41,7 +41,7 @@ s_life (const sim_t *self)
 }
 
 //  Returns true if a task may have run steps after the backup that it was restored from,
-//  and nobody has decided about that.
+//  and nobody has decided about that (PROTOCOL.md, "Steps").
 
 static bool
 s_is_doubted (const sim_t *self, const sim_steps_t *known)
@@ -138,7 +138,8 @@ s_judge_none (sim_t *self, const sim_step_t *step, const sim_step_ask_t *ask)
 }
 
 //  Checks that a program is told to wait only as long as there is a reason, and notes when
-//  the wait will end. While the record of the wait may be lost, another one can follow.
+//  the wait will end. While the record of the wait may be lost, another one can follow
+//  (PROTOCOL.md, "Steps").
 
 static void
 s_judge_wait (sim_t *self, sim_steps_t *known, sim_step_t *step,
@@ -204,7 +205,8 @@ s_judge_all (sim_t *self, const sim_steps_t *known, const sim_step_ask_t *ask)
         const sim_step_t *step = &known->steps [name];
         if (!step->value.size)
             continue;
-        //  A higher fence is that of an attempt that a crash has undone
+        //  A higher fence is that of an attempt that a crash has undone (PROTOCOL.md, "One
+        //  result for each task")
         sim_check (self, step->used >= ask->fence, "S5",
                    "task %lu has all its results, and not that of %s", known->id,
                    sim_step_text (name));

@@ -164,7 +164,8 @@ s_look_at (sim_t *self, sim_steps_t *known)
             "S1", "a message to task %lu is lost", known->id);
 }
 
-//  Forgets what only the last broker knew, or what a crash may have undone.
+//  Forgets what only the last broker knew, or what a crash may have undone: only answers
+//  are durable (PROTOCOL.md, "Steps").
 
 static void
 s_forget (sim_steps_t *known)

@@ -18,7 +18,9 @@ s_same_key (sim_steps_t *known, uint64_t unique, const right_t *sender)
     return NULL;
 }
 
-//  Only a message with a known unique key of the same access key may have come before.
+//  Only a message with a known unique key of the same access key may have come before. A
+//  RETRY from a step deletes messages that later steps have taken (steps.md, "Inspect and
+//  repair steps").
 
 void
 sim_post_sent (sim_t *self, sim_steps_t *known, const sim_message_t *message,
@@ -156,6 +158,7 @@ sim_step_given (sim_t *self, const reply_t *reply)
     sim_steps_t *known = sim_steps_find (self, reply->id);
     if (!known || !known->parted)
         return;
+    //  A retried task starts at once (PROTOCOL.md, "From a client")
     bool excused = known->many || sim_truth_of (self, reply->id)->retried;
     for (uint8_t word = 0; word <= SIM_WORDS; word++) {
         uint32_t messages = 0;
@@ -200,10 +203,12 @@ sim_step_ran (sim_t *self, bool done)
     uint64_t id = tasks->pool [1 + sim_random (&self->chance, tasks->used)].id;
     const task_t *task = id ? sim_task (self, id) : NULL;
     const sim_steps_t *known = task ? sim_steps_find (self, id) : NULL;
+    //  A task may also wait for the retry budget (retries.md, "How long retries last")
     if (!known || known->unsure || !known->parted || known->parted != task->fence
         || task->state != STINT_DELAYED || task->apart)
         return;
     //  A retry is also postponed while a cancelled child runs, and shortly after that
+    //  (PROTOCOL.md, "Cancelled attempts")
     const core_t *core = self->broker.core;
     bool postponed = task->failures > 0 && !steps_wait (&core->steps, id, task->fence)
                      && (revoke_find (core, id) || task->until - self->broker.now <= 1000);

@@ -156,14 +156,14 @@ s_priority (const sim_truth_t *truth)
 //  Tasks that the core sends to workers
 
 //  Checks the priority of a task that the core has sent to a worker. All other ready
-//  tasks of its group must have the same or a lower priority, except tasks that are held
-//  back by the limit of their key, a paused batch or missing resources. The core may
-//  sometimes prefer an old task of lower priority. A task that is suspected of killing
-//  workers is also excepted, because it may have become ready only at the end of this
-//  run.
+//  tasks of its group must have the same or a lower priority, except those that cannot
+//  start there: because their key is at its limit (PROTOCOL.md, "Group settings"), their
+//  batch is paused (PROTOCOL.md, "Paused batches"), the worker lacks what they need
+//  (PROTOCOL.md, "Needs and offers"), or they wait for another one (PROTOCOL.md, "Preferred
+//  workers"). Suspects are given out apart from the queue (PROTOCOL.md, "Lost workers").
 
 static void
-s_judge_priority (sim_t *self, const sim_truth_t *truth, uint32_t session, bool limited)
+s_judge_priority (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
 {
     const core_t *core = self->broker.core;
     for (uint32_t index = 0; index < self->truth_count; index++) {
@@ -171,15 +171,18 @@ s_judge_priority (sim_t *self, const sim_truth_t *truth, uint32_t session, bool 
         if (other->group != truth->group || s_priority (other) == s_priority (truth))
             continue;
         const task_t *task = s_task (self, other);
-        if (!task || task->state != STINT_READY || task->blame || other->terms.prefers
+        if (!task || task->state != STINT_READY || task->blame
             || pause_holds (core, (uint32_t) (task - core->tasks.tasks.pool)))
             continue;
         bool higher = s_priority (other) > s_priority (truth);
-        sim_check (self,
-                   !higher || (limited && other->terms.key)
-                       || !sim_needs_room (self, session, other->terms.needs),
-                   "S9", "task %lu of priority %u is given out before task %lu of %u",
-                   truth->id, s_priority (truth), other->id, s_priority (other));
+        sim_check (
+            self,
+            !higher
+                || groups_lane_room (&core->groups, groups_lane (&core->groups, task)) == 0
+                || !sim_needs_room (self, reply->session, other->terms.needs)
+                || sim_prefers_waits (self, other, reply),
+            "S9", "task %lu of priority %u is given out before task %lu of %u", truth->id,
+            s_priority (truth), other->id, s_priority (other));
         if (!higher && other->id < truth->id)
             sim_seen (self, RARE_PRIORITY);
     }
@@ -200,7 +203,8 @@ s_judge_key (sim_t *self, const sim_truth_t *truth, uint64_t most)
 }
 
 //  Checks a task that must run in order: all earlier tasks of its order must have ended,
-//  except tasks that were retried and tasks that wait for their dependencies.
+//  except tasks that were retried and tasks that wait for their dependencies (ordering.md,
+//  "Run tasks one at a time").
 
 static void
 s_judge_order (sim_t *self, const sim_truth_t *truth)
@@ -245,8 +249,7 @@ sim_terms_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     record_settings_t settings = groups_settings (&core->groups, reply->group);
     int64_t age = self->broker.now - task->at;
     if (self->plan.terms > 0 && reply->id % 4 == 0 && !task->blame)
-        s_judge_priority (self, truth, reply->session,
-                          settings.key_running > 0 || settings.key_rate > 0);
+        s_judge_priority (self, truth, reply);
     s_judge_meta (self, truth, reply);
     sim_needs_given (self, truth, reply);
     sim_prefers_given (self, truth, reply);
@@ -287,7 +290,9 @@ sim_terms_run (sim_t *self)
     const tasks_t *tasks = &core->tasks;
     if (self->plan.terms == 0)
         return;
-    if (tasks->dues.count > 0 && !core->awaiting && !effects_due (&self->broker.effects)) {
+    //  No task expires while the broker waits for its workers (PROTOCOL.md, "Restart of the
+    //  broker")
+    if (tasks->dues.count > 0 && !core->awaiting) {
         const task_t *first = &tasks->tasks.pool [tasks->dues.slots [0]];
         sim_check (self, first->due > self->broker.now, "S9",
                    "task %lu is %s, and its time was over at %ld", first->id,

@@ -54,6 +54,19 @@ void sim_prefers_before (const sim_t *self);
 void sim_prefers_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply);
 void sim_prefers_run (sim_t *self);
 
+//  In some worlds, most tasks prefer the same workers, and wait for the limit of one key.
+//  sim_prefers_plan sets their limits, and sim_prefers_draw changes the terms of a push.
+void sim_prefers_plan (sim_plan_t *plan);
+void sim_prefers_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms);
+
+//  Returns true if a task has left its queue for a preferred worker, and so many others may
+//  be before it that the broker does not reach it (PROTOCOL.md, "Preferred workers").
+bool sim_prefers_is_behind (const core_t *core, const task_t *task);
+
+//  Returns true if a ready task waited for a preferred worker when another task was given
+//  out: its time was not over, or such a worker was free.
+bool sim_prefers_waits (sim_t *self, const sim_truth_t *truth, const reply_t *given);
+
 //  sim_scale_idle returns after how many idle milliseconds a worker may be dismissed, 0
 //  for never (sim_scale.c). sim_scale_ready is called when a worker has registered, and
 //  sim_scale_spared checks the dismissal of a worker.

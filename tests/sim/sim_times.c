@@ -57,6 +57,7 @@ s_recovered (sim_t *self)
     if (self->broker.core->life.fence != s_fence || s_change >= self->disk.durable)
         s_forget (self);
     //  It may also have undone that runs were missed, of which not all are counted
+    //  (PROTOCOL.md, "Runs")
     const timetable_t *timetable = &self->broker.core->timetable;
     for (uint32_t slot = 1; slot <= timetable->rows.used; slot++) {
         const timetable_row_t *row = &timetable->rows.pool [slot];
@@ -82,6 +83,8 @@ s_judge (sim_t *self, const timetable_row_t *row)
     }
     int64_t passed = now - s_lives [which].at;
     int64_t times = (int64_t) (counts - s_lives [which].counts);
+    //  After a reboot, the wall clock measures the downtime (PROTOCOL.md, "Restart of the
+    //  broker")
     int64_t unsure = self->clock.unsure - s_lives [which].unsure + SLACK_MS;
     sim_check (self,
                labs (times * row->cron.every_ms - passed) <= row->cron.every_ms + unsure,

@@ -83,6 +83,7 @@ sim_truth_told (sim_t *self, uint64_t id, uint8_t state, uint64_t fence, uint32_
     sim_truth_t *truth = sim_truth_of (self, id);
     sim_check (self, truth, "S2", "task %lu ended, and nobody pushed it", id);
     //  An earlier end of a retried task may be reported late; only a success is final
+    //  (PROTOCOL.md, "One result for each task")
     if (truth->retried && truth->told == STINT_DONE && state != STINT_DONE)
         return;
     if (!truth->told || (truth->retried && truth->told != STINT_DONE)) {
@@ -112,17 +113,14 @@ sim_truth_recorded (sim_t *self, uint64_t id, uint64_t fence)
 //  Checks of the tables
 
 //  Returns true if it is correct that the broker does not have a task any more: a client
-//  has collected the task, or it has expired, or the broker has evicted it to make room.
-//  The simulator may have missed an eviction that happened just before a crash. Failed
-//  tasks of some batches must still exist, because clients leave them in the broker when
-//  they collect the batch.
+//  has collected the task, or it has expired, or the broker has evicted it to make room
+//  (concepts.md, "Retention"). Failed tasks of some batches must still exist, because
+//  clients leave them in the broker when they collect the batch.
 
 static bool
 s_may_be_gone (const sim_t *self, const sim_truth_t *truth)
 {
     if (truth->dropped || (truth->ended && truth->until <= self->broker.now))
-        return true;
-    if (truth->ended && truth->told && self->broker.core->totals.evicted > 0)
         return true;
     if (truth->told != STINT_DONE && !truth->retried && sim_keeps_failed (truth->batch))
         return false;
@@ -193,7 +191,8 @@ sim_truth_look (sim_t *self)
 }
 
 //  Checks that the core has declared each client or worker lost that has been silent for
-//  longer than a lease. The time while received messages wait to be read does not count.
+//  longer than a lease. The time while received messages wait to be read does not count
+//  (PROTOCOL.md, "Heartbeats (Paranoid Pirate)").
 
 static void
 s_audit_leases (sim_t *self)
@@ -234,7 +233,8 @@ sim_truth_audit (sim_t *self)
 //  After a restart
 
 //  Returns true if an attempt must continue after a restart of the broker: its task
-//  exists and is unfinished, and no other worker runs it.
+//  exists and is unfinished, and no other worker runs it (PROTOCOL.md, "Restart of the
+//  broker").
 
 static bool
 s_goes_on (sim_t *self, uint32_t peer, const sim_attempt_t *held)

@@ -1,6 +1,7 @@
 //  sim_unique: checks that each unique key belongs to one task, and one that follows it
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "tests/sim/sim_scope.h"
 #include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
@@ -96,7 +97,8 @@ s_judge_shared (sim_t *self, const sim_truth_t *truth)
 }
 
 //  Returns true if a task could have started before the last crash, and not all workers
-//  have said since what they hold.
+//  have said since what they hold. It then counts as started (PROTOCOL.md, "Restart of the
+//  broker").
 
 static bool
 s_is_uncertain (const sim_t *self, const task_t *task)
@@ -131,6 +133,8 @@ s_judge_kept (sim_t *self, const sim_truth_t *truth)
 {
     for (uint32_t index = 0; index < self->truth_count; index++) {
         const sim_truth_t *other = &self->truths [index];
+        //  A replaced task reserves nothing (PROTOCOL.md, "Terms"), and a retried one has
+        //  taken its key again (PROTOCOL.md, "Selecting tasks")
         if (other == truth || !other->id || !s_same (other, truth) || other->replaced
             || other->reopened)
             continue;
@@ -213,14 +217,24 @@ sim_unique_found (sim_t *self, const sim_message_t *message, const reply_t *repl
     sim_seen (self, holder ? RARE_UNIQUE_FOUND : RARE_UNIQUE_KEPT);
 }
 
+static bool
+s_is_hidden (sim_t *self, const sim_truth_t *truth)
+{
+    const task_t *task = truth ? sim_task (self, truth->id) : NULL;
+    return task && sim_scope_hides (self, self->before.right, task);
+}
+
 void
 sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *reply)
 {
     const sim_truth_t *holder = s_before.holder;
     const sim_truth_t *other = sim_truth_of (self, reply->id);
     const sim_truth_t *first = s_before.ahead ? s_before.ahead : other;
+    //  A push cannot follow a task that reserves the key, or that it may not see
+    //  (PROTOCOL.md, "Terms")
     bool barred = message->terms.unique_then == TERMS_FOLLOW && first
-                  && (first->terms.unique_for || self->plan.seed % 3 == 0);  //  Or rights
+                  && (first->terms.unique_for || s_is_hidden (self, first)
+                      || s_is_hidden (self, holder));
     sim_check (self, (message->terms.unique_then == TERMS_REFUSE || barred) && other, "S20",
                "a push is refused because of task %lu", reply->id);
     sim_check (self, !holder || holder == other, "S20",
@@ -278,7 +292,7 @@ sim_unique_list_held (sim_t *self, const sim_message_t *message, const reply_t *
 }
 
 //  Returns true if a task follows its key, and a later task with the key has run to its
-//  end.
+//  end (tasks.md, "Debounce changes").
 
 static bool
 s_is_outdated (const sim_t *self, const sim_truth_t *truth)

@@ -63,7 +63,7 @@ s_write_body (const sim_t *self, const sim_body_t *body, uint8_t *bytes)
 }
 
 //  The core keeps only the first STINT_ERROR_MAX bytes of an error text, without the start
-//  of a character at their end.
+//  of a character at their end (PROTOCOL.md, "Limits").
 
 bool
 sim_body_read (const sim_t *self, stint_bytes_t bytes, bool failure, sim_body_t *body)

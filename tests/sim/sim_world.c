@@ -16,6 +16,7 @@
 #include "tests/sim/sim_pool.h"
 #include "tests/sim/sim_restore.h"
 #include "tests/sim/sim_step_flow.h"
+#include "tests/sim/sim_terms.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -273,6 +274,7 @@ sim_draw (sim_plan_t *plan, uint64_t seed)
         plan->limits.needs = seed % 3 ? 1 : 2;
         plan->terms = 90;
     }
+    sim_prefers_plan (plan);
     plan->act_us [SIM_RESTORE] = plan->act_us [0] / plan->clients * 25;
 }
 
@@ -409,6 +411,7 @@ s_compare (sim_t *self)
     uint64_t digest = core_digest (copy);
     core_destroy (&copy);
     //  Until its first write, only the broker knows which task numbers it skips
+    //  (PROTOCOL.md, "One result for each task")
     sim_check (self, !broker->wrote || digest == core_digest (broker->core), "S14",
                "the journal does not tell what the broker knows");
     sim_truth_audit (self);

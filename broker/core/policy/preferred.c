@@ -37,7 +37,8 @@ s_may_start (const core_t *core, int64_t now, uint32_t link, uint32_t session)
 }
 
 //  Returns the link of the first task that prefers a word and may start at a worker, or 0.
-//  Tasks of paused batches leave their queue. `looks` is how many tasks may be checked.
+//  Tasks of paused batches leave their queue. `looks` is how many tasks may be checked,
+//  besides the one of groups_wake_word.
 
 static uint32_t
 s_first (core_t *core, int64_t now, uint32_t slot, uint32_t session, int *looks)
@@ -59,7 +60,10 @@ s_first (core_t *core, int64_t now, uint32_t slot, uint32_t session, int *looks)
         }
         levels &= ~(1u << level);
     }
-    return 0;
+    uint32_t found = word->found;
+    bool starts = found && !pause_holds (core, core->groups.prefers.links.pool [found].task)
+                  && s_may_start (core, now, found, session);
+    return starts ? found : 0;
 }
 
 static uint32_t
@@ -126,19 +130,26 @@ preferred_is_before (const core_t *core, uint32_t link, uint32_t slot)
     return first->at + PREFERRED_AHEAD_MS >= s_task (core, link)->at;
 }
 
-//  Returns true when a worker that a task prefers is free. This worker has its turn soon.
+//  Returns the link of a task to a word with a free worker where the task may start, or 0.
+//  This worker has its turn soon.
 
-static bool
-s_has_free (const core_t *core, const task_t *task)
+static uint32_t
+s_find_free (const core_t *core, int64_t now, const task_t *task)
 {
     const prefers_t *prefers = &core->groups.prefers;
+    const prefer_offer_t *offers = prefers->offers.pool;
     uint32_t link = prefers->tasks.pool [task->holder].first;
     for (; link; link = prefers->links.pool [link].next) {
         const prefer_word_t *word = &prefers->words.pool [prefers->links.pool [link].word];
-        if (word->free.count > 0 && !word->rests)
-            return true;
+        uint32_t offer = word->free.head;
+        for (int looks = 0; offer && looks < OF_WORD_MAX; looks++) {
+            uint32_t session = offers [offer].subscription / STINT_GROUPS_MAX;
+            if (s_may_start (core, now, link, session))
+                return link;
+            offer = offers [offer].node.next;
+        }
     }
-    return false;
+    return 0;
 }
 
 bool
@@ -149,7 +160,7 @@ preferred_holds (const core_t *core, int64_t now, uint32_t slot, uint32_t sessio
            && !sessions_is_preferred (&core->sessions, &core->groups, session,
                                       &tasks [slot])
            && (groups_prefers_until (&core->groups, tasks, slot, now)
-               || s_has_free (core, &tasks [slot]));
+               || s_find_free (core, now, &tasks [slot]));
 }
 
 bool
@@ -159,8 +170,11 @@ preferred_clear (core_t *core, int64_t now, uint32_t slot, uint32_t session)
     int count = 0;
     while (count < ASIDE_MAX && lane_first (lane)
            && preferred_holds (core, now, lane_first (lane), session)) {
+        uint32_t link = s_find_free (core, now, row_task (core, lane_first (lane)));
         groups_step_aside (&core->groups, core->tasks.tasks.pool, lane_first (lane));
         count++;
+        if (link && groups_wake_word (&core->groups, link))
+            break;
     }
     return count > 0;
 }

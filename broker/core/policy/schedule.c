@@ -8,6 +8,7 @@
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/preferred.h"
 #include "broker/core/state/breaker.h"
+#include "broker/core/state/group_prefers.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/state/session.h"
 
@@ -360,6 +361,10 @@ schedule_run (core_t *core, int64_t now, effects_t *out)
                                  : s_give (core, now, group, out);
             cleared += count == 0;
             given += count;
+            //  Tasks may have left their queue for a worker that is now busy with others
+            if (count > 0 && groups->prefers.waits.count > 0
+                && groups_prefers_run (groups, core->tasks.tasks.pool, now))
+                return true;
         }
     }
     return false;

@@ -253,8 +253,7 @@ s_explain_aside (explain_t *self)
 //  ---------------------------------------------------------------------------------
 //  Preferred workers
 
-//  Returns true when a free worker that a task prefers can take the task now. The workers
-//  of a word that rests are not asked: see groups_rest.
+//  Returns true when a free worker that a task prefers can take the task now.
 
 static bool
 s_has_worker (const explain_t *self)
@@ -266,7 +265,7 @@ s_has_worker (const explain_t *self)
     uint32_t link = prefers->tasks.pool [self->task->holder].first;
     for (int looks = 0; link; link = prefers->links.pool [link].next) {
         const prefer_word_t *word = &prefers->words.pool [prefers->links.pool [link].word];
-        uint32_t offer = word->rests ? 0 : word->free.head;
+        uint32_t offer = word->free.head;
         for (; offer && looks < EXPLAIN_LOOKS_MAX; looks++) {
             uint32_t session = offers [offer].subscription / STINT_GROUPS_MAX;
             if (sessions_need_room (&core->sessions, &core->groups, session, need, false))

@@ -325,6 +325,7 @@ void
 groups_update_lanes (groups_t *self, uint32_t slot)
 {
     groups_renew_rates (self, slot);
+    groups_rest_no_more (self);
     const lane_t *pool = self->lanes.lanes.pool;
     for (uint32_t lane = self->groups.pool [slot].lanes.all.head; lane;
          lane = pool [lane].group_node.next)

@@ -51,6 +51,28 @@ groups_rest_no_more (groups_t *self)
     self->prefers.rested_at = 0;
 }
 
+void
+groups_end_rests (groups_t *self)
+{
+    prefers_t *prefers = &self->prefers;
+    if (!prefers->resting.head || prefers->now < prefers->rested_at + REST_MS)
+        return;
+    for (int count = 0; prefers->resting.head && count < RUN_MAX; count++)
+        s_update (self, prefers->resting.head);
+    prefers->rested_at = prefers->now;  //  Other words go on resting
+}
+
+bool
+groups_wake_word (groups_t *self, uint32_t link)
+{
+    uint32_t word = self->prefers.links.pool [link].word;
+    if (!self->prefers.words.pool [word].rests)
+        return false;
+    self->prefers.words.pool [word].found = link;
+    s_update (self, word);
+    return true;
+}
+
 //  ---------------------------------------------------------------------------------
 //  Tasks
 
@@ -78,6 +100,8 @@ s_remove_link (groups_t *self, uint32_t link, uint32_t priority)
     prefer_word_t *word = &prefers->words.pool [slot];
     prefer_links_remove (&word->tasks [priority], prefers->links.pool, link);
     prefer_link_pool_remove (&prefers->links, link);
+    if (word->found == link)
+        word->found = 0;
     if (word->tasks [priority].count > 0)
         return;
     word->levels &= ~(1u << priority);
@@ -236,11 +260,6 @@ groups_prefers_run (groups_t *self, task_t *tasks, int64_t now)
         uint32_t word = prefers->left.head;
         if (prefers->words.pool [word].offers || !s_tell_left (self, tasks, word))
             prefer_left_remove (&prefers->left, prefers->words.pool, word);
-    }
-    if (prefers->resting.head && prefers->now >= prefers->rested_at + REST_MS) {
-        for (; prefers->resting.head && count < RUN_MAX; count++)
-            s_update (self, prefers->resting.head);
-        prefers->rested_at = prefers->now;  //  Other words go on resting
     }
     for (; prefers->waits.count > 0 && count < RUN_MAX; count++) {
         uint32_t slot = prefers->waits.slots [0];

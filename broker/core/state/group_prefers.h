@@ -35,9 +35,16 @@ void groups_step_aside (groups_t *self, task_t *tasks, uint32_t task);
 //  Lets a word rest whose free workers can run none of the tasks that prefer it, because of
 //  their needs or the limits of their keys. The word is a match again after a short time,
 //  or when it gets another task or free worker.
-//  groups_rest_no_more ends all rests in the next run, because a key has room again.
+//  groups_rest_no_more makes all rests due, because a key may start tasks again.
+//  groups_end_rests ends the rests that are due; the scheduler must run right after it.
 void groups_rest (groups_t *self, uint32_t word);
 void groups_rest_no_more (groups_t *self);
+void groups_end_rests (groups_t *self);
+
+//  Ends the rest of a word, because the task of a link can start at one of its workers.
+//  The scheduler then finds this task behind any number of tasks that cannot start.
+//  Returns false if the word did not rest.
+bool groups_wake_word (groups_t *self, uint32_t link);
 
 //  Sets the current time, and returns tasks to their queues that no longer wait for a
 //  preferred worker, some at a time. Returns true when more have to return.

@@ -3,6 +3,8 @@
 
 #include "broker/core/state/group_rates.h"
 
+#include "broker/core/state/group_prefers.h"
+
 rate_limit_t
 groups_rate (const groups_t *self, uint32_t slot)
 {
@@ -54,13 +56,16 @@ groups_renew_key (groups_t *self, uint32_t key)
     uint32_t slot = lanes_find_bucket (&self->lanes, key);
     uint32_t group = self->lanes.keys.pool [key].head.group;
     rate_t *bucket = &pool [slot].bucket;
+    bool was_dry = bucket->dry;
     assert (slot);
-    if (bucket->dry)
+    if (was_dry)
         lane_bucket_dry_remove (&self->dry_keys, pool, slot);
     bucket->wake = rate_next (bucket, groups_key_rate (self, group));
     bucket->dry = bucket->wake > bucket->at;
     if (bucket->dry)
         lane_bucket_dry_push (&self->dry_keys, pool, slot);
+    else if (was_dry)
+        groups_rest_no_more (self);
     groups_update_key (self, key);
 }
 
@@ -108,6 +113,7 @@ s_wake_key (groups_t *self, int64_t now)
     lane_bucket_dry_remove (&self->dry_keys, pool, slot);
     pool [slot].bucket.dry = false;
     groups_update_key (self, (uint32_t) pool [slot].key);
+    groups_rest_no_more (self);
     return true;
 }
 

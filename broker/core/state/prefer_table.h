@@ -33,8 +33,9 @@ typedef struct {
     stint_list_t free;  //  The free workers among them
     stint_node_t node;  //  Link in the list of the group's matches, or of resting words
     stint_node_t left_node;  //  Link in the list of words that all workers have left
-    uint32_t left_level;     //  Priority whose tasks are being told about that
-    uint32_t left;           //  Number of these tasks that are not yet told
+    uint32_t left;           //  Tasks of `left_level` that are not yet told about that
+    uint32_t found;          //  Link of a task that the search for the word may not reach
+    uint8_t left_level;      //  Priority whose tasks are being told
     bool rests;              //  The free workers could not run the tasks: look again later
 } prefer_word_t;
 

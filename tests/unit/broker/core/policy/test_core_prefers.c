@@ -222,3 +222,93 @@ Test (core_prefers, a_preferred_worker_goes_on_as_soon_as_the_key_has_room)
     for (uint64_t id = first; id < first + 4; id++)
         s_finish (alpha, id, rig_given (s_rig, alpha, id));
 }
+
+//  The token comes between two regular looks at the preferred worker.
+
+static void
+s_limit_key_rate (void)
+{
+    rig_set (s_rig, s_client, "bread", "key_rate", 3600 * 4);
+    rig_set (s_rig, s_client, "bread", "key_burst", 1);
+    rig_deaf (s_rig);
+    s_key = "k";
+}
+
+Test (core_prefers, a_free_preferred_worker_gets_the_task_for_which_a_token_comes)
+{
+    s_limit_key_rate ();
+    uint32_t beta = s_join (9, "host=beta");
+    uint32_t alpha = s_join (9, "host=alpha");
+    uint64_t first = s_push_more ("host=alpha", 1, 0, "");
+    for (int more = 0; more < 3; more++)
+        s_push_more ("host=alpha", 1, 0, "");
+    for (uint64_t id = first; id < first + 4; id++) {
+        rig_given_nothing (s_rig, beta);
+        rig_given (s_rig, alpha, id);
+        rig_pass (s_rig, 200);
+        rig_pass (s_rig, 50);
+    }
+}
+
+//  Lets two tasks of a key leave their queue while their preferred worker is busy, and
+//  frees this worker. Returns its session; it has got the first task.
+
+static uint32_t
+s_queue_two (uint64_t *second)
+{
+    uint32_t alpha = s_join (1, "host=alpha");
+    s_join (9, "host=beta");
+    s_key = "";
+    uint64_t busy = s_push ("host=alpha");
+    uint64_t fence = rig_given (s_rig, alpha, busy);
+    s_key = "k";
+    uint64_t first = s_push ("host=alpha");
+    *second = s_push ("host=alpha");
+    s_finish (alpha, busy, fence);
+    rig_given (s_rig, alpha, first);
+    rig_begin (s_rig, STP_CREDIT);
+    rig_number (s_rig, 'c', 9);
+    rig_send (s_rig, alpha);
+    rig_turn (s_rig);
+    rig_given_nothing (s_rig, alpha);
+    return alpha;
+}
+
+Test (core_prefers, a_waiting_task_starts_as_soon_as_its_key_has_a_token)
+{
+    uint64_t task;
+    s_limit_key_rate ();
+    uint32_t alpha = s_queue_two (&task);
+    rig_pass (s_rig, 200);
+    rig_pass (s_rig, 50);
+    rig_given (s_rig, alpha, task);
+}
+
+Test (core_prefers, a_waiting_task_starts_as_soon_as_the_limit_of_its_key_is_raised)
+{
+    uint64_t task;
+    rig_set (s_rig, s_client, "bread", "key_running", 1);
+    rig_deaf (s_rig);
+    uint32_t alpha = s_queue_two (&task);
+    rig_set (s_rig, s_client, "bread", "key_running", 2);
+    rig_given (s_rig, alpha, task);
+}
+
+Test (core_prefers, the_backlog_of_a_limited_key_hides_no_task_from_its_preferred_worker)
+{
+    rig_set (s_rig, s_client, "bread", "key_running", 1);
+    rig_deaf (s_rig);
+    uint32_t beta = s_join (9, "host=beta");
+    uint32_t alpha = s_join (9, "host=alpha");
+    s_key = "backlog";
+    rig_given (s_rig, alpha, s_push ("host=alpha"));
+    for (int count = 0; count < 100; count++)
+        s_push_more ("host=alpha", 0, 9, "");
+    const char *const keys [] = {"ann", "bob", "eve", "kim"};
+    for (uint64_t at = 0; at < 4; at++) {
+        s_key = keys [at];
+        uint64_t task = s_push_more ("host=alpha", at / 2, 0, "");
+        rig_given_nothing (s_rig, beta);
+        rig_given (s_rig, alpha, task);
+    }
+}
