@@ -38,8 +38,6 @@ FREEZE = """((kept) => {
     draw = frame = () => {};
     return () => { [draw, frame] = kept; };
 })([draw, frame])"""
-#  stint-web waits only a second for the output of a task, and the page then asks again
-LATE = re.compile(r"/api/task/\d+/(output|errors)\?.* status of 50[34] ")
 VIEWS = ["", "groups", "workers", "batches", "schedules", "locks", "cluster", "nothing/like/this",
          "lock/deploy", "search?find=e", "events", "events?group=mail", "tasks"]
 ALERTS = "?all=1"  # the overview with all alerts, since other tests leave some
@@ -796,6 +794,18 @@ class Page(unittest.TestCase):
         until("its program is stopped", lambda: not any(
             row["held"] for row in command("worker") if "slow" in row["groups"]))
 
+    def test_only_a_running_task_is_asked_for_its_output(self):
+        task = command("push", "report", "x", "--delay", "1h")[0]["task"]
+        self.addCleanup(command, "cancel", task)
+        self.visit()
+        self.browser.run("""const ask = get;
+                            window.urls = [];
+                            get = (url, ...rest) => { urls.push(url); return ask(url, ...rest); }""")
+        self.go(f"task/{task}")
+        self.sees("h1", f"Task {task}")
+        self.assertEqual({url.split("?")[0] for url in self.browser.run("return urls")
+                          if url.startswith("api/task/")}, {f"api/task/{task}"})
+
     def test_texts_of_users_stay_texts(self):
         pathlib.Path(os.environ["FIXED"]).unlink(missing_ok=True)
         [task] = self.fail_in_mail(EVIL + "x" * 65536)
@@ -1093,7 +1103,7 @@ class Page(unittest.TestCase):
                 self.browser.run("return document.documentElement.scrollWidth"), width)
             self.assertEqual(self.browser.resolve(
                 f"((thaw) => {FAULTS}.finally(thaw))({FREEZE})"), [])
-            self.assertEqual([line for line in self.browser.log() if not LATE.search(line)], [])
+            self.assertEqual(self.browser.log(), [])
             if PICTURES:
                 self.browser.picture(f"{PICTURES}/{name}-{width}-{scheme}.png")
 

@@ -125,10 +125,11 @@ export async function refresh(now) {
             //  A search reads many tasks, so it is repeated only by the visitor
             (name === "search" && !now && answers?.search) || get(url)),
         !visitor && get("api/visitor").then((answer) => keep({ visitor: answer })),
-        began - heard > EVERY && get("api/overview").then(take),
-        at.view === "task" && output.read(at.name)]);
+        began - heard > EVERY && get("api/overview").then(take)]);
+        const latest = Object.fromEntries(wanted.map(([name], which) => [name, found[which]]));
+        if (latest.task?.task.state === "running") await output.read(latest.task.task);
         if (address !== location.hash) return;
-        keep({ answers: Object.fromEntries(wanted.map(([name], which) => [name, found[which]])) });
+        keep({ answers: latest });
         answered = Date.now();
         problem = undefined;
     } catch (error) {

@@ -7,7 +7,7 @@ import { groupLink, h, link, taskLink, theirs, to } from "./elements.js";
 import { lastEvents } from "./events.js";
 import { body, excerpt, facts, heading } from "./parts.js";
 import { searchLink } from "./search.js";
-import { answers, get } from "./state.js";
+import { get } from "./state.js";
 import { gates, steps } from "./steps.js";
 import { NO_PAYLOAD, lacksPayload, taskState, uses } from "./tasks.js";
 import { lasted, printed, since } from "./texts.js";
@@ -80,8 +80,8 @@ export function task({ task: answer, timeline }, { query }) {
 //  What the program of a running attempt writes. Only the end is kept.
 export const output = {
     of: "", parts: {},
-    async read(task) {
-        const attempt = `${task}/${answers?.task?.task.attempts}`;
+    async read({ task, attempts }) {
+        const attempt = `${task}/${attempts}`;
         if (this.of !== attempt) [this.of, this.parts] = [attempt, {}];
         await Promise.all(["output", "errors"].map(async (stream) => {
             const kept = this.parts[stream] ?? { text: "", next: 0 };
