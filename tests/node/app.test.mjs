@@ -282,19 +282,20 @@ scenario("the broker is killed between pushes, waits and events", async () => {
 
 scenario("the functions of an app run in processes", async () => {
     await stop(worker);
-    worker = startNode(`await serve("shop", new URL("${SHOP}"));`);
+    //  This worker cannot kill its process, which may thus take more than a second to react
+    worker = startNode(`const { ChildProcess } = await import("node:child_process");
+        const { kill } = ChildProcess.prototype;
+        ChildProcess.prototype.kill = function (signal) {
+            return !this.connected && kill.call(this, signal);
+        };
+        process.kill = () => false;
+        await serve("shop", new URL("${SHOP}"));`);
     const flow = echo.push(add.prepare(1, 2), shop.order.prepare());
     assert.deepEqual(await value(flow), [3, [1, "visa"]]);
-    const cancelled = [];
-    //  A process that needs over a second to react is killed before it can print
-    await until("a task is stopped", async () => {
-        const handle = await shop.hang.push();
-        await until("it runs", async () => (await client.show(handle.task)).note === "hanging");
-        await handle.cancel();
-        cancelled.push(handle.task);
-        await value(add.push(1, 2)); //  It needs the only process
-        return cancelled.some((task) => worker.text.includes(`task ${task} is stopped`));
-    });
+    const handle = await shop.hang.push();
+    await until("it runs", async () => (await client.show(handle.task)).note === "hanging");
+    await handle.cancel();
+    await until("it is stopped", () => worker.text.includes(`task ${handle.task} is stopped`));
     await stop(worker);
 });
 
