@@ -27,7 +27,7 @@
 #    make coverage       measure the branch coverage of the pure files
 #    make valgrind       run broker, worker and client under valgrind
 #    make format         format the sources with .clang-format
-#    make layers         check which files include and call which; also: purity lengths guards banned planted
+#    make layers         check includes, calls and cycles of files; also: purity lengths guards banned planted
 #    make links          check the links and anchors of all Markdown files
 #    make tables         regenerate the parts of documents and packages that come from tables in C
 #    make clean          remove .build
@@ -361,10 +361,14 @@ lengths guards banned:
 BY_ORDER = awk -v order='$(ORDER)' -v features='$(FEATURES)' -v pure='$(PURE_FOLDERS)' \
                -v installed='$(HEADERS)' -v build=$(B) -f tests/lint/order.awk
 
-layers: calls
-	@$(BY_ORDER) -f tests/lint/layers.awk $(C_FILES) && echo '$@: ok'
+CALLERS = $(filter-out $(LAZY),$(call below,common broker worker client))
 
-calls: $(filter-out $(LAZY),$(call below,common broker worker client))
+layers: calls
+	@$(BY_ORDER) -f tests/lint/layers.awk $(C_FILES)
+	@nm --quiet -A $(CALLERS) | awk -v build=$(B) -f tests/lint/cycles.awk \
+	    - common/docs/architecture.md $(PRODUCT_FILES) && echo '$@: ok'
+
+calls: $(CALLERS)
 	@nm --quiet -A $^ | $(BY_ORDER) -f tests/lint/calls.awk
 
 guards: C_FILES += $(SCRIPTS)
@@ -402,7 +406,7 @@ MARKDOWN = README.md $(shell find .github broker client common examples tests wo
                                   -name node_modules -prune -o -name '*.md' -print)
 
 links: | packages
-	@tests/lint/links.py $(MARKDOWN) && echo '$@: ok'
+	@tests/lint/links.py $(MARKDOWN) tests/sim/*.c && echo '$@: ok'
 
 #  The usual linters, on new files only; make check looks at all files in C.
 lint: | $(B)/raft

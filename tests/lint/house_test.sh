@@ -113,6 +113,23 @@ int command_purge (void *call, const char *group);
 int planted (void);
 int planted (void) { return command_purge (NULL, "x"); }
 END
+plant layers broker/core/policy/preferred.c 'calls schedule_run' << 'END'
+bool schedule_run (core_t *core, int64_t now, void *out);
+bool planted (void);
+bool planted (void) { return schedule_run (NULL, 0, NULL); }
+END
+#  An inline function joins a further file to a listed cycle
+plant layers broker/core/state/prefer_table.c 'calls groups_update' << 'END'
+#include "broker/core/state/group_lanes.h"
+void planted (groups_t *groups);
+void planted (groups_t *groups) { groups_update (groups, 1); }
+END
+plant layers common/docs/architecture.md 'no cycle has exactly the files room, scale' << 'END'
+| Files | Reason |
+|---|---|
+| `room`, `scale` | none |
+END
+plant links tests/sim/sim_rate.c 'no section "Absent"' <<< '//  (PROTOCOL.md, "Absent")'
 mkdir "$copy/client/other"
 echo 'int planted;' > "$copy/client/other/other.c"
 planted=$((planted + 1))

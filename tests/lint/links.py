@@ -3,7 +3,8 @@
 #  SPDX-License-Identifier: MPL-2.0
 """usage: tests/lint/links.py FILE...
 
-Anchors follow GitHub's rules. Links to other sites are not checked.
+Anchors follow GitHub's rules. Links to other sites are not checked. In C files, the sections
+that comments cite as (PAGE.md, "Section") must exist, as headings or bold starts of paragraphs.
 """
 
 import re
@@ -49,5 +50,15 @@ def faults(page: Path) -> Iterator[str]:
         yield f"{page}: not in the index; add a row to {INDEX}"
 
 
+def citation_faults(source: Path) -> Iterator[str]:
+    text = re.sub(r"\n *//  ", " ", source.read_text("utf-8"))
+    for name, section in re.findall(r'\(([\w-]+\.md), "([^"]+)"\)', text):
+        page = Path("common", name) if name == "PROTOCOL.md" else INDEX.parent / name
+        pattern = r"(?m)^(#+ (\d\. )?{0}$|\*\*{0}[.:]\*\*)".format(re.escape(section))
+        if not page.exists() or not re.search(pattern, prose(page)):
+            yield f'{source}: no section "{section}" in {name}'
+
+
 if __name__ == "__main__":
-    sys.exit("\n".join(fault for name in sys.argv[1:] for fault in faults(Path(name))) or 0)
+    sys.exit("\n".join(fault for path in map(Path, sys.argv[1:]) for fault in
+                       (citation_faults if path.suffix == ".c" else faults)(path)) or 0)

@@ -30,16 +30,6 @@ clean_up_waits (const core_t *core, const waiter_t *waiter)
 //  Marks
 
 uint32_t
-clean_up_find (const core_t *core, const task_t *task)
-{
-    const step_t *pool = core->steps.steps.pool;
-    uint32_t slot = task->steps ? steps_of (&core->steps, task->id)->open.head : 0;
-    while (slot && pool [slot].kind != STEP_CLEANED)
-        slot = pool [slot].node.next;
-    return slot;
-}
-
-uint32_t
 clean_up_above (const core_t *core, const task_t *task)
 {
     uint32_t undone = 0;

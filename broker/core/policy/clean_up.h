@@ -22,9 +22,6 @@ void clean_up_mark (core_t *core, int64_t now, const task_t *task);
 //  Marks the tasks with steps that a task cleans up after, and that have failed before.
 void clean_up_mark_failed (core_t *core, int64_t now, uint64_t task);
 
-//  Returns the slot of the mark of a task, or 0.
-uint32_t clean_up_find (const core_t *core, const task_t *task);
-
 //  Returns the slot of the highest task above a child that has a mark, or 0. Only a retry
 //  of that task lets the child run again.
 uint32_t clean_up_above (const core_t *core, const task_t *task);

@@ -366,20 +366,6 @@ s_paused (stint_writer_t *out, const group_note_t *note, int64_t now)
     QUERY_WRITE (FIELDS_OF_PAUSE)
 }
 
-void
-query_retries (core_t *core, const right_t *asker, uint32_t slot, int64_t now)
-{
-    stint_writer_t *out = &core->state;
-    const reason_t *latest = retrying_latest (core, slot);
-    if (!latest)
-        return;
-    bool seen = scope_group (core, asker, slot);
-    streak_t streak = row_group (core, slot)->streak;
-    if (!streak_is_long (&streak))
-        streak = (streak_t){0};
-    QUERY_WRITE (FIELDS_OF_RETRIES)
-}
-
 static void
 s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longest,
          int64_t now)

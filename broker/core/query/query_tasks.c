@@ -156,6 +156,20 @@ query_last_error (core_t *core, uint32_t slot)
 }
 
 void
+query_retries (core_t *core, const right_t *asker, uint32_t slot, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const reason_t *latest = retrying_latest (core, slot);
+    if (!latest)
+        return;
+    bool seen = scope_group (core, asker, slot);
+    streak_t streak = row_group (core, slot)->streak;
+    if (!streak_is_long (&streak))
+        streak = (streak_t){0};
+    QUERY_WRITE (FIELDS_OF_RETRIES)
+}
+
+void
 query_task (core_t *core, uint32_t slot, bool past, int64_t now)
 {
     stint_writer_t *out = &core->state;

@@ -5,7 +5,6 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/journal/word.h"
-#include "broker/core/policy/clean_up.h"
 
 uint32_t
 children_parent (const core_t *core, uint32_t batch)
@@ -490,6 +489,16 @@ s_write_mark (const step_t *mark, stint_words_t *out)
 {
     stint_words_add (out, STEP_CLEANED_NAME);
     stint_words_number (out, mark->use);
+}
+
+uint32_t
+clean_up_find (const core_t *core, const task_t *task)
+{
+    const step_t *pool = core->steps.steps.pool;
+    uint32_t slot = task->steps ? steps_of (&core->steps, task->id)->open.head : 0;
+    while (slot && pool [slot].kind != STEP_CLEANED)
+        slot = pool [slot].node.next;
+    return slot;
 }
 
 //  The mark is deleted last: after a crash in between, the task must not simply go on.

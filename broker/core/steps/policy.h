@@ -138,4 +138,7 @@ bool rewind_doubts (const core_t *core, const task_t *task);
 //  Writes why a task with the mark of a clean-up cannot simply be retried.
 void rewind_say (const core_t *core, const task_t *task, stint_words_t *out);
 
+//  Returns the slot of the mark "else-N" of a task (clean_up.h), or 0.
+uint32_t clean_up_find (const core_t *core, const task_t *task);
+
 #endif

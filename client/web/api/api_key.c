@@ -53,6 +53,12 @@ s_on_no_task (api_visit_t *self, const stint_answer_t *answer)
         api_fail_answer (self, answer);
 }
 
+bool
+api_is_send (const api_route_t *route)
+{
+    return route->parameters & API_HAS (CREATE);
+}
+
 void
 api_run_route (api_visit_t *self)
 {

@@ -208,12 +208,22 @@ api_advice_of (const api_visit_t *self, const stint_answer_t *answer)
     return answer->hint;
 }
 
+//  Returns true for a route whose requests are checked completely by stint-web, so that the
+//  broker calls them invalid only because of the state of their task or lock.
+
+static bool
+s_is_checked (const api_route_t *route)
+{
+    return strcmp (route->path, "drop/{task}") == 0
+           || strcmp (route->path, "lock/{lock}") == 0;
+}
+
 void
 api_fail_answer (api_visit_t *self, const stint_answer_t *answer)
 {
     unsigned status = api_status_of (answer);
     if (status == MHD_HTTP_BAD_REQUEST && answer->message && self->wish.route
-        && api_is_checked (self->wish.route))
+        && s_is_checked (self->wish.route))
         status = MHD_HTTP_CONFLICT;
     api_fail (self, status, answer->error, api_advice_of (self, answer));
 }

@@ -66,19 +66,6 @@ api_takes_key (const api_route_t *route)
     return strstr (route->path, "{task}") && !strstr (route->path, "{fence}");
 }
 
-bool
-api_is_send (const api_route_t *route)
-{
-    return route->parameters & API_HAS (CREATE);
-}
-
-bool
-api_is_checked (const api_route_t *route)
-{
-    return strcmp (route->path, "drop/{task}") == 0
-           || strcmp (route->path, "lock/{lock}") == 0;
-}
-
 static bool __attribute__ ((format (printf, 3, 4)))
 s_fail (api_wish_t *self, unsigned status, const char *format, ...)
 {

@@ -104,12 +104,8 @@ bool api_is_number (stint_bytes_t variable);
 //  Returns true if the {task} of a route can be GROUP/KEY. That of a receipt cannot.
 bool api_takes_key (const api_route_t *route);
 
-//  Returns true for the route that sends a message.
+//  Returns true for the route that sends a message (api_key.c).
 bool api_is_send (const api_route_t *route);
-
-//  Returns true for a route whose requests are checked completely here, so that the broker
-//  calls them invalid only because of the state of their task or lock.
-bool api_is_checked (const api_route_t *route);
 
 #define API_REPEAT "Idempotency-Key"
 

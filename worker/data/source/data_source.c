@@ -3,6 +3,7 @@
 
 #include "worker/data/source/data_source.h"
 #include "common/containers/stint_memory.h"
+#include "worker/data/source/remote_hadoop.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -32,22 +33,6 @@ static const struct {
     {"swebhdfs://", &remote_hdfs},
 };
 
-bool
-data_check_scheme (const char *location, char *fault)
-{
-    if (strncmp (location, "hdfs://", 7) != 0)
-        return true;
-    const char *host = location + 7;
-    const char *path = host + strcspn (host, "/");
-    int size = (int) strcspn (host, ":/");
-    bool named = size > 0 && *host != '[';
-    return data_fault (
-        fault, DATA_MISSING,
-        "%.400s: stint needs the web server of the name node: write "
-        "webhdfs://%.*s:9870%.400s, or with two name nodes webhdfs://ONE:9870,TWO:9870/...",
-        location, named ? size : 8, named ? host : "NAMENODE", path);
-}
-
 //  Returns the functions for a location, or null with an error message.
 
 static const data_source_kind_t *
@@ -57,7 +42,7 @@ s_find (const char *location, char *fault)
         if (strncmp (location, s_kinds [at].scheme, strlen (s_kinds [at].scheme)) == 0)
             return s_kinds [at].kind;
     }
-    if (data_check_scheme (location, fault))
+    if (remote_hadoop_check (location, fault))
         data_fault (
             fault, DATA_MISSING,
             "%s: begin with a \"/\", http://, https://, s3://, webhdfs:// or swebhdfs://",

@@ -69,9 +69,6 @@ extern const data_source_kind_t remote_hdfs;
 bool remote_s3_delete_folder (const char *folder, char *fault);
 bool remote_hdfs_delete_folder (const char *folder, char *fault);
 
-//  Returns false, with a message that says what to write instead, for an hdfs:// address.
-bool data_check_scheme (const char *location, char *fault);
-
 //  Opens the file at a location. Returns null after an error. The source writes later
 //  errors to the same `fault`, which must exist as long as the source.
 data_source_t *data_source_open (const char *location, char *fault);

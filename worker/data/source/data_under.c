@@ -294,7 +294,7 @@ data_under_check (const data_under_t *self, const char *location, int *file, cha
             close (*file);
         return code;
     }
-    if (!data_check_scheme (location, fault))
+    if (!remote_hadoop_check (location, fault))
         return DATA_MISSING;
     if (!s_read_url (location, &url) || s_has_dots (url.path, url.web))
         return s_refuse (location,

@@ -3,6 +3,7 @@
 
 #include "worker/data/source/remote_hadoop.h"
 #include "common/containers/stint_memory.h"
+#include "worker/data/source/data_source.h"
 
 #include <netdb.h>
 #include <stdlib.h>
@@ -110,4 +111,20 @@ remote_hadoop_explain (const char *name, const char *message)
             return &others [at];
     }
     return NULL;
+}
+
+bool
+remote_hadoop_check (const char *location, char *fault)
+{
+    if (strncmp (location, "hdfs://", 7) != 0)
+        return true;
+    const char *host = location + 7;
+    const char *path = host + strcspn (host, "/");
+    int size = (int) strcspn (host, ":/");
+    bool named = size > 0 && *host != '[';
+    return data_fault (
+        fault, DATA_MISSING,
+        "%.400s: stint needs the web server of the name node: write "
+        "webhdfs://%.*s:9870%.400s, or with two name nodes webhdfs://ONE:9870,TWO:9870/...",
+        location, named ? size : 8, named ? host : "NAMENODE", path);
 }

@@ -30,6 +30,9 @@ typedef struct {
 const char *remote_hadoop_init (remote_hadoop_t *self, const char *location);
 void remote_hadoop_clear (remote_hadoop_t *self);
 
+//  Returns false, with a message that says what to write instead, for an hdfs:// address.
+bool remote_hadoop_check (const char *location, char *fault);
+
 //  Adds the URL of a request at the current name node to a text. `request` is a path with a
 //  query.
 void remote_hadoop_add_url (const remote_hadoop_t *self, const char *request,
