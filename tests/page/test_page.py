@@ -800,7 +800,7 @@ class Page(unittest.TestCase):
         self.visit()
         self.browser.run("""const ask = get;
                             window.urls = [];
-                            get = (url, ...rest) => { urls.push(url); return ask(url, ...rest); }""")
+                            get = (...all) => { urls.push(all[0]); return ask(...all); }""")
         self.go(f"task/{task}")
         self.sees("h1", f"Task {task}")
         self.assertEqual({url.split("?")[0] for url in self.browser.run("return urls")
