@@ -28,7 +28,7 @@
 #include <unistd.h>
 
 #define PROCESSES_MAX 64
-#define WORLD_SECONDS 5        //  CPU time of a world, unless TEST_TIMEOUT is set
+#define WORLD_SECONDS 20       //  CPU time of a world, unless TEST_TIMEOUT is set
 #define RARE_EVENTS 100000000  //  After this many events, each rare one must have occurred
 
 typedef struct {
