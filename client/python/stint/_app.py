@@ -241,7 +241,12 @@ class Function(Generic[P, R]):
         >>> stint.App("nobody").named("add").push(1, b=2).task > 0
         True
         """
-        return _finish(self._app._push(True, self._prepare(arguments, keywords)))
+        app, call = self._app, self._prepare(arguments, keywords)
+        remote = app._remotes.get(True)
+        if not remote or call._sources or places or _pushes or app._listeners:
+            return _finish(app._push(True, call))
+        #  The usual case needs no coroutine
+        return Handle(app, remote.push_one(app.group, call._body(), call._terms), call._result)
 
     @overload
     def push_many(self: Async[P, T], calls: Iterable[Sequence[Any]]) -> list[Handle[T]]: ...
@@ -576,8 +581,6 @@ class App:
 
     async def _push(self, blocks: bool, call: Call[T]) -> Handle[T]:
         items = plan(call)
-        if len(items) == 1 and not (_pushes or self._listeners):  # the usual case, in short
-            return Handle(self, await self._way(blocks).push(self.group, items), call._result)
         with pushing(self.group, len(items)) as push:
             items = [Item(body, push.extend(terms)) for body, terms in items]
             first = await self._way(blocks).push(self.group, items)

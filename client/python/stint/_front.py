@@ -74,7 +74,9 @@ class _Block(_Run):
         """Pushes one task."""
         if "trace" in options or not ALONE.isdisjoint(options):
             return self(push, kept, group, [body], options, timeout=timeout)[0]
-        return int(self(Session._produce, make_push(group, [body], options), timeout=timeout)["i"])
+        request = make_push(group, [body], options)
+        answer = self.connection.session().run(Session._produce, (request,), self._limit(timeout))
+        return int(answer["i"])
 
     def wait(self, task: int, timeout: Optional[Limit]) -> Result:
         """Returns the result of a task."""

@@ -61,9 +61,11 @@ class Remote:
         if len(items) > 1:
             items = [Item(body, _traced(terms)) for body, terms in items]
             return int(await _settled(self._run(_push_flow, group, items)))
-        body, terms = items[0]
-        task = self._run.push(self._client._kept, group, body, _traced(terms), OWN)
-        return task if isinstance(task, int) else int(await task)
+        return int(await _settled(self.push_one(group, *items[0])))
+
+    def push_one(self, group: str, body: bytes, terms: dict[str, Any]) -> Any:
+        """Pushes a task, and returns its number; for asyncio, an awaitable of that."""
+        return self._run.push(self._client._kept, group, body, _traced(terms), OWN)
 
     async def push_many(self, group: str, bodies: list[bytes], terms: dict[str, Any]) -> list[int]:
         """Pushes a task for each body, and returns their numbers."""

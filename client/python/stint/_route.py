@@ -82,6 +82,7 @@ class Route:
         self._out = bytearray()
         self._full = False  # True while the event loop waits for the broker to read
         self._in, self._at = bytearray(), 0  # received bytes, and the first one to use
+        self._buffer: memoryview  # for each read; a new one would take longer than the read
         self._drained = False  # True if the last read got all that had arrived
         self._frames: list[bytes] = []  # of an incomplete message
 
@@ -146,13 +147,13 @@ class Route:
                 self._drained = False
                 break
             try:
-                data = self.direct.recv(READ)
+                size = self.direct.recv_into(self._buffer)
             except BlockingIOError:
                 break
-            if not data:
+            if not size:
                 raise ConnectionError("the broker has ended the direct connection")
-            self._drained = len(data) < READ
-            self._in += data
+            self._drained = size < READ
+            self._in += self._buffer[:size]
         return message
 
     def _take(self) -> list[bytes]:
@@ -163,8 +164,11 @@ class Route:
             end = start + (size & ~MORE)
             if len(self._in) < end:
                 break
-            with memoryview(self._in) as view:
-                self._frames.append(bytes(view[start:end]))
+            if size < READ:
+                self._frames.append(bytes(self._in[start:end]))
+            else:
+                with memoryview(self._in) as view:  # copies only once
+                    self._frames.append(bytes(view[start:end]))
             self._at = end
             if not size & MORE:
                 if end == len(self._in):
@@ -203,6 +207,7 @@ class Route:
             raise ConnectionError("there is no descriptor for the direct connection")
         self.direct = socket.socket(fileno=files[0])
         self.direct.setblocking(False)
+        self._buffer = memoryview(bytearray(READ))
         self._main.send(wire.encode(wire.DIRECT, {}), zmq.NOBLOCK)  # the last message there
         self._watcher.remove_reader(self._main.fileno())
         self._watcher.add_reader(self.direct.fileno(), self._on_arrival)
