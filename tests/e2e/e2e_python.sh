@@ -17,6 +17,7 @@ cd "$(dirname "$0")/../.." || exit
 root=$PWD
 unset PYTHONPATH STINT_KEY_FILE
 export PYTHONDONTWRITEBYTECODE=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_CACHE_DIR=1 STINT_BIN=$bin
+export HYPOTHESIS_STORAGE_DIRECTORY=$home/hypothesis
 
 #  Installs the package from a source, outside the checkout and without a network. Git has the
 #  last commit; from the other sources the files must be those of the checkout.
