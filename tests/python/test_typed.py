@@ -236,6 +236,15 @@ class Pushes(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, "parameter value of either is not supported"):
             stint.App("other", typed=True).function(either).prepare("x")
 
+    def test_paths_can_be_keys(self):
+        def same(sizes: list[dict[pathlib.Path, Decimal]]) -> list[dict[pathlib.Path, Decimal]]:
+            return sizes
+
+        sizes = [{pathlib.Path("/a"): Decimal(1)}]
+        with stint.in_place():
+            handle = stint.App("other", typed=True).function(same).push(sizes)
+            self.assertEqual(handle.wait(), sizes)
+
     def test_a_model_arrives_equal_or_is_refused(self):
         def same(model: Renamed) -> Renamed:
             return model

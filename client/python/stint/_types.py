@@ -117,6 +117,11 @@ class Type:
         self.annotation = annotation
         self._scalar = annotation if annotation in (bool, int, float, str, NONE) else None
 
+    @functools.cached_property
+    def _has_other_keys(self) -> bool:
+        """Whether a dictionary has paths as keys, which convert() would leave as strings."""
+        return "key_type=CustomType" in repr(msgspec.inspect.type_info(self.annotation))
+
     def dump(self, value: Any, name: str, refer: Refer = _number) -> Any:
         """Returns a value as JSON's. One with calls or handles in it is checked by the worker."""
         if type(value) is self._scalar:
@@ -147,6 +152,9 @@ class Type:
         if type(value) is self._scalar:
             return value
         try:
+            if self._has_other_keys:
+                return msgspec.json.decode(msgspec.json.encode(value), type=self.annotation,
+                                           dec_hook=_load_other)
             return msgspec.convert(value, self.annotation, str_keys=True, dec_hook=_load_other)
         except (TypeError, ValueError, msgspec.MsgspecError) as error:
             raise _misfit(name, error) from None
