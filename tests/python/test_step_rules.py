@@ -26,6 +26,8 @@ from stint import _failures, _step_terms
 
 HERE = pathlib.Path(__file__).resolve().parent
 
+GROUP = ("group",) * (sys.version_info >= (3, 11))  # the variant with asyncio.TaskGroup
+
 
 class Rules:
     """Tests for each way to run a handler."""
@@ -51,14 +53,15 @@ class Rules:
                 self.ends(programs.catches.push(how), 402, "card invoice |")
 
     def test_a_caught_failure_is_raised_again_in_a_coroutine(self):
-        for how in "plain", "group", "collected", "polled", "gather", "wait_for", "to_thread":
+        for how in "plain", *GROUP, "collected", "polled", "gather", "wait_for", "to_thread":
             with self.subTest(how):
                 self.ends(programs.catches_async.push(how), 402, "card invoice |")
 
     def test_steps_of_other_branches_record_no_failure(self):
         self.ends(programs.fails_beside_jobs.push(), "card", "card stock card")
         self.ends(programs.fails_beside_a_task.push(), "card", "card stock card")
-        self.ends(programs.fails_in_a_group.push(), "card", "card card stock")
+        if GROUP:
+            self.ends(programs.fails_in_a_group.push(), "card", "card card stock")
 
     def test_a_recorded_failure_ends_the_task_at_once(self):
         self.dies(programs.cleans_up.push(), "^step upload: .*Declined: declined", "upload cleanup")
@@ -81,7 +84,7 @@ class Rules:
 
     def test_later_discards_the_failures_and_cancellations_of_a_coroutine(self):
         for how, noted in [("group", "slow card mail slow card"), ("wait_for", "slow mail slow"),
-                           ("to_thread", "late mail late")]:
+                           ("to_thread", "late mail late")][not GROUP:]:
             with self.subTest(how):
                 handle = programs.defers_async.push(how)
                 handle.wait(timeout=TIMEOUT)
@@ -119,7 +122,7 @@ class Rules:
         self.ends(programs.has_limits.push(), ["late", False], "|")
 
     def test_a_wait_holds_up_only_its_branch(self):
-        for handle in [*map(programs.asks.push, ("gather", "group", "inside")),
+        for handle in [*map(programs.asks.push, ("gather", *GROUP, "inside")),
                        *map(programs.asks_in_threads.push, ("beside", "inside"))]:
             self.waits(handle, "ask")
             handle.send("ok", "yes")
@@ -158,8 +161,10 @@ class Rules:
 class InPlace(Rules, unittest.TestCase):
 
     def setUp(self):
-        os.environ["LEDGERS"] = self.enterContext(tempfile.TemporaryDirectory())
-        self.enterContext(stint.in_place())
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        os.environ["LEDGERS"] = folder.name
+        self.addCleanup(stint.in_place().close)
 
     def waits(self, handle, word):
         programs.add.options(delay="1m").push(0, 0).wait()  # advances the clock
@@ -293,7 +298,7 @@ class Values(unittest.TestCase):
             with self.subTest(error), self.assertRaises(type(error)) as caught:
                 stint.Payload(steps={"one": error}).step("one", int)
             self.assertEqual(str(caught.exception), str(error))
-            self.assertIsNone(getattr(caught.exception, "__notes__", None))
+            self.assertNotIn("__notes__", vars(caught.exception))
             for name in names.split():
                 self.assertEqual(getattr(caught.exception, name), getattr(error, name))
 
