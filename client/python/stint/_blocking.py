@@ -93,7 +93,7 @@ class BlockingSession(Session):
     def __init__(self, address: Address) -> None:
         super().__init__(address)
         self._watcher = self._poller = Poller()
-        self._guard = threading.Lock()  # for all of the session; is free while a thread waits
+        self._guard = threading.RLock()  # for all of the session; is free while a thread waits
         self._calls: dict[int, _Call] = {}  # by their threads
         self._running = self._nobody = _Call()  # whose coroutine runs
         self._leading: Optional[_Call] = None  # which polls
@@ -127,6 +127,11 @@ class BlockingSession(Session):
         except StopIteration as stop:
             result: T = stop.value
             return result
+        except BaseException:
+            #  In Python 3.14, a signal's exception can come between `with` and its block
+            with contextlib.suppress(RuntimeError):  # this thread does not hold the guard
+                self._guard.release()
+            raise
         finally:
             with self._guard:
                 self._calls.pop(thread, None)
