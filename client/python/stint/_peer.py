@@ -362,7 +362,7 @@ class Peer:
 
     def _talk(self) -> bool:
         """Sends a heartbeat if one is due. Returns False when the broker is silent or has left."""
-        silence = self._pulse.silence()
+        silence = None if self._is_over else self._pulse.silence()  # a handshake is no service
         if silence is not None:
             self._heard = max(self._heard, time.monotonic() - silence)
         self._read()  # messages that have arrived while this process was stopped
