@@ -226,7 +226,7 @@ class Threads(Scripts):
 
 class Idle(scene.Scene):
 
-    heartbeat, liveness = "100ms", 3
+    heartbeat, liveness = "1s", 3  # the sleeps outlast them; a slow machine only sleeps longer
 
     def test_a_client_that_the_broker_has_forgotten_sends_its_push_once(self):
         sent, send = [], _session.Session.send
@@ -240,7 +240,7 @@ class Idle(scene.Scene):
             with stint.Client(timeout=TIMEOUT) as client:
                 for _ in range(calls):
                     client.push("idle", "x")
-                time.sleep(0.6)
+                time.sleep(4.5)
                 sent.clear()
                 with unittest.mock.patch.object(_session.Session, "send", count):
                     client.push("idle", "x")
@@ -251,7 +251,7 @@ class Idle(scene.Scene):
         self.client.status()
         self.broker.send_signal(signal.SIGSTOP)
         try:
-            time.sleep(0.3)
+            time.sleep(2.1)
             with self.assertRaisesRegex(stint.Timeout, "nothing was sent"):
                 self.client.push("frozen", "x", timeout=0.2)
         finally:
