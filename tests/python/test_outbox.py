@@ -260,13 +260,21 @@ class Outbox(Table):
         self.assertEqual(self.payloads() + self.payloads("keyed"), [b"1", b"3"])
         self.assertEqual(caught.filename, __file__)
 
+    def test_a_unique_for_of_zero_is_unset_and_keeps_the_day(self):
+        with self.assertWarnsRegex(UserWarning, "unique_for='1d'"):
+            for payload in "12":
+                self.commit(payload, unique="k", unique_for=0)
+                outbox.relay_once(self.db, self.client)
+                self.client.cancel(group=self.group)
+        self.assertEqual(self.payloads(), [b"1"])
+
     @mock.patch.object(warnings, "warn", mock.Mock(side_effect=AssertionError))
     def test_keys_mean_what_they_mean_in_a_direct_push(self):
         def outcome(group):
             return [(task["state"], task["unique"], self.client.payload(task["task"]))
                     for task in self.client.ls(group)]
 
-        cases = [{"unique_for": span} for span in (0, "30m", "1d")]
+        cases = [{"unique_for": span} for span in ("30m", "1d")]
         for then in "first", "replace", "refuse", "follow":
             cases += [{"unique_then": then}, {"unique_then": then, "unique_for": "1d"}]
         for number, options in enumerate(cases[:-1]):

@@ -119,7 +119,7 @@ def push(connection: Any, group: str, payload: Content = None,
     the name when a relay has pushed the task. The hooks of a push run here, and not in the relay.
     """
     body, given = make_item(payload, check_name(group), traced(options))
-    if given.get("unique") and not given.keys() & {"unique_for", "unique_then"}:
+    if given.get("unique") and not (given.get("unique_for") or given.get("unique_then")):
         warn("in the outbox, unique alone also drops tasks for a day after the end of the first"
              " one: add unique_for='1d' to keep that, or unique_then='first' to release the key"
              " when the task ends, as a direct push does")
