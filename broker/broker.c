@@ -371,8 +371,10 @@ s_take (broker_t *self)
 {
     stint_wire_status_t status =
         stint_wire_decode (&self->decoded, self->message.bytes, self->message.count);
-    if (self->message.oversized && status != STINT_WIRE_FOREIGN)
+    if (self->message.oversized && status != STINT_WIRE_FOREIGN) {
         status = STINT_WIRE_MALFORMED;
+        self->decoded.fault = "a message has at most 1024 frames";
+    }
     if (status == STINT_WIRE_FOREIGN) {
         peers_foreign_log (self->message.bytes, self->message.count);
         return 0;
@@ -390,7 +392,9 @@ s_take (broker_t *self)
         s_hear (self, session);
     else {
         stint_log (STINT_LOG_WARNING, "peer.malformed",
-                   stint_field_text ("command", stint_wire_name (self->decoded.command)));
+                   stint_field_text ("command", stint_wire_name (self->decoded.command)),
+                   stint_field_text (
+                       "why", status == STINT_WIRE_MALFORMED ? self->decoded.fault : ""));
         core_refuse (self->core, self->now, session, status, &self->decoded,
                      &self->effects);
     }

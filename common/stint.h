@@ -40,6 +40,86 @@ typedef enum {
                                  //  the batch or the lock
 } stint_status_t;
 
+//  Why the broker has refused a request: see stint_client_cause, and the table of causes in
+//  PROTOCOL.md.
+
+typedef enum {
+    //  begin table causes_c: make tables
+    STINT_ERROR_NONE,
+    STINT_ERROR_OTHER_PROTOCOL,
+    STINT_ERROR_MALFORMED,
+    STINT_ERROR_UNKNOWN_COMMAND,
+    STINT_ERROR_UNKNOWN_OPERATION,
+    STINT_ERROR_UNKNOWN_OPTION,
+    STINT_ERROR_INVALID_VALUE,
+    STINT_ERROR_PUSH_TOO_LARGE,
+    STINT_ERROR_DEPENDENCY,
+    STINT_ERROR_TASK_STATE,
+    STINT_ERROR_RETRY_BARRED,
+    STINT_ERROR_NO_TASK,
+    STINT_ERROR_NO_GROUP,
+    STINT_ERROR_NO_BATCH,
+    STINT_ERROR_NO_STEP,
+    STINT_ERROR_NO_SCHEDULE,
+    STINT_ERROR_NO_WORKER,
+    STINT_ERROR_NO_HOLDER,
+    STINT_ERROR_NO_MARK,
+    STINT_ERROR_NO_TOKEN,
+    STINT_ERROR_NO_PRODUCER,
+    STINT_ERROR_RESTORED,
+    STINT_ERROR_NO_RIGHT,
+    STINT_ERROR_LOCK_HELD,
+    STINT_ERROR_LOCK_LOST,
+    STINT_ERROR_ATTEMPT_ENDED,
+    STINT_ERROR_GROUP_VERSION,
+    STINT_ERROR_OUT_OF_SEQUENCE,
+    STINT_ERROR_TASK_ENDED,
+    STINT_ERROR_CHILDREN_GONE,
+    STINT_ERROR_GROUP_HAS_TASKS,
+    STINT_ERROR_GROUP_HAS_SCHEDULE,
+    STINT_ERROR_GROUP_HAS_KEYS,
+    STINT_ERROR_GROUP_DRAINING,
+    STINT_ERROR_BATCH_SEALED,
+    STINT_ERROR_BATCH_MOVED,
+    STINT_ERROR_BATCH_ABORTED,
+    STINT_ERROR_KEY_TAKEN,
+    STINT_ERROR_TOKEN_TAKEN,
+    STINT_ERROR_STEP_USED,
+    STINT_ERROR_STEP_BEGUN,
+    STINT_ERROR_OLD_WORKER,
+    STINT_ERROR_STOPPING,
+    STINT_ERROR_OLD_CLUSTER,
+    STINT_ERROR_MAX_TASKS,
+    STINT_ERROR_MAX_BYTES,
+    STINT_ERROR_KEY_TASKS,
+    STINT_ERROR_KEY_BYTES,
+    STINT_ERROR_QUOTA,
+    STINT_ERROR_MANY_NEEDS,
+    STINT_ERROR_STORE_SIZE,
+    STINT_ERROR_STORE_MISSING,
+    STINT_ERROR_STORE_UNREADABLE,
+    STINT_ERROR_DISK_FULL,
+    STINT_ERROR_DISK_SLOW,
+    STINT_ERROR_DISK_STALLED,
+    STINT_ERROR_STEP_NOT_READY,
+    STINT_ERROR_FULL_TASKS,
+    STINT_ERROR_FULL_KEYS,
+    STINT_ERROR_FULL_DEPENDENCIES,
+    STINT_ERROR_FULL_STEPS,
+    STINT_ERROR_FULL_CHILDREN,
+    STINT_ERROR_FULL_GROUPS,
+    STINT_ERROR_FULL_BATCHES,
+    STINT_ERROR_FULL_PRODUCERS,
+    STINT_ERROR_FULL_SCHEDULES,
+    STINT_ERROR_FULL_LOCKS,
+    STINT_ERROR_FULL_SESSIONS,
+    STINT_ERROR_FULL_WORKERS,
+    STINT_ERROR_FULL_WATCHES,
+    STINT_ERROR_FULL_TAKES,
+    STINT_ERROR_FULL_MEMORY,
+    //  end table
+} stint_error_cause_t;
+
 //  The state of a task, with the number that stands for it in the wire protocol and in the
 //  journal.
 
@@ -52,6 +132,9 @@ typedef enum {
     STINT_CANCELLED = 6,  //  Was cancelled by a client or by one of its time limits
     STINT_BLOCKED = 7     //  Waits for the end of another task
 } stint_state_t;
+
+//  Selects the delayed and ready tasks whose last attempt has failed, in place of a state.
+#define STINT_RETRYING 10
 
 //  Borrowed bytes, which are valid until the call returns, unless the comment of the
 //  function says otherwise.

@@ -494,13 +494,12 @@ core_refuse (core_t *self, int64_t now, uint32_t session, stint_wire_status_t st
     out->session = session;
     out->request = status == STINT_WIRE_VERSION_BAD ? 0 : message->request;
     if (status == STINT_WIRE_VERSION_BAD)
-        effects_refuse (out, "version", "this broker speaks STP/1 only");
+        effects_refuse (out, STINT_ERROR_OTHER_PROTOCOL, "this broker speaks STP/1 only");
     else if (status == STINT_WIRE_UNKNOWN)
-        effects_refuse (out, "command",
+        effects_refuse (out, STINT_ERROR_UNKNOWN_COMMAND,
                         "no such command in STP/1, or not one for a broker");
     else
-        effects_refuse (out, "malformed",
-                        "the message is not as PROTOCOL.md says, or over a limit");
+        effects_refuse (out, STINT_ERROR_MALFORMED, message->fault);
 }
 
 //  ---------------------------------------------------------------------------------

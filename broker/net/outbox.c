@@ -6,6 +6,7 @@
 #include "broker/store/fetch.h"
 #include "common/net/stint_buffers.h"
 #include "common/net/stint_shm.h"
+#include "common/proto/stint_error.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -407,6 +408,8 @@ s_write_accepted (stint_writer_t *out, const reply_t *reply, uint32_t liveness)
         stint_wire_number (out, 'c', reply->count);
         if (reply->state)
             stint_wire_number (out, 'x', reply->state != EFFECTS_ALL);
+        if (reply->bound)
+            stint_wire_number (out, 'k', reply->bound);
     }
     else if (!reply->durable)
         s_write_pace (out, reply, liveness);
@@ -422,6 +425,7 @@ s_write_refusal (stint_writer_t *out, const reply_t *reply)
     if (reply->id)
         stint_wire_number (out, 'i', reply->id);
     stint_wire_text (out, 'm', reply->text);
+    stint_wire_text (out, 'o', stint_error_name (reply->state));
     if (reply->command == STP_FULL) {
         stint_wire_text (out, 'e', "full");
         stint_wire_number (out, 'd', reply->delay_ms);

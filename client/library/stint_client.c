@@ -211,6 +211,7 @@ stint_client_begin (stint_client_t *self, int timeout_ms)
     self->hint [0] = '\0';
     self->failure = STINT_OK;
     self->refused = STINT_OK;
+    self->cause = STINT_ERROR_NONE;
     self->begun_at = now;
     stint_dealer_enter (&self->dealer, now);
     if (timeout_ms < 0)
@@ -308,7 +309,6 @@ stint_client_write_query (stint_client_t *self, const stint_query_t *query, uint
     stint_client_value (self, 'i', query->task);
     stint_client_value (self, 'a', query->after);
     stint_client_value (self, 'c', query->limit);
-    //  An older broker ignores the reason, but has no tasks in this state
     stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : query->state);
     stint_client_value (self, 'w', worker);
     return deadline;
@@ -334,6 +334,19 @@ stint_client_query (stint_client_t *self, const stint_query_t *query, stint_byte
 }
 
 stint_status_t
+stint_client_find_last (stint_client_t *self, const char *group, uint64_t *last)
+{
+    stint_bytes_t answer;
+    stint_query_t query = {.what = "tasks", .group = group, .after = INT64_MAX, .limit = 1};
+    stint_status_t status = stint_client_query (self, &query, &answer);
+    stint_reader_t reader = stint_reader_of (answer);
+    *last = status == STINT_OK && stint_read_find (&reader, FIELD_LAST)
+                ? stint_read_number (&reader)
+                : 0;
+    return status;
+}
+
+stint_status_t
 stint_client_ping (stint_client_t *self, int64_t *took_us)
 {
     int64_t deadline = stint_client_request (self, STP_QUERY);
@@ -356,13 +369,14 @@ stint_client_cancel (stint_client_t *self, uint64_t id)
     return status;
 }
 
-//  Copies the task's outcome from the broker's answer to *result.
+//  Copies the outcome in the broker's answer to *result. It must be that of the task `id`,
+//  unless that is 0.
 
 static stint_status_t
 s_take_outcome (stint_client_t *self, uint64_t id, stint_result_t *result)
 {
     stint_item_t item;
-    if (!stint_wire_next (&self->answer->message, &item) || item.id != id
+    if (!stint_wire_next (&self->answer->message, &item) || (id && item.id != id)
         || item.verdict < STINT_DONE || item.verdict > STINT_CANCELLED)
         return stint_client_fail (self, STINT_ERR_PROTOCOL,
                                   "the broker at %s sent an invalid outcome",
@@ -376,6 +390,13 @@ s_take_outcome (stint_client_t *self, uint64_t id, stint_result_t *result)
 stint_status_t
 stint_client_wait (stint_client_t *self, uint64_t id, stint_result_t *result)
 {
+    return stint_client_wait_key (self, NULL, NULL, id, result);
+}
+
+stint_status_t
+stint_client_wait_key (stint_client_t *self, const char *group, const char *key,
+                       uint64_t id, stint_result_t *result)
+{
     assert (result);
     memset (result, 0, sizeof *result);
 
@@ -386,6 +407,8 @@ stint_client_wait (stint_client_t *self, uint64_t id, stint_result_t *result)
     self->wait_id = id;
     int64_t deadline = s_begin_request (self, STP_COLLECT, self->wait_request);
     stint_write_number (stint_client_field (self, 'i'), id);
+    stint_client_name (self, 'g', group);
+    stint_client_text (self, 'm', key);
     stint_status_t status = s_exchange (self, STP_OUTCOME, deadline);
     bool sent = self->greeting != 0;
     if (status == STINT_ERR_PENDING && sent && stint_dealer_well (&self->dealer))
@@ -394,7 +417,7 @@ stint_client_wait (stint_client_t *self, uint64_t id, stint_result_t *result)
     if (status == STINT_ERR_PENDING)
         return stint_client_late (self, sent);
     self->wait_request = 0;
-    return status == STINT_OK ? s_take_outcome (self, id, result) : status;
+    return status == STINT_OK ? s_take_outcome (self, key ? 0 : id, result) : status;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -412,9 +435,8 @@ stint_client_settle (stint_client_t *self, int64_t deadline)
     stint_status_t status = stint_client_until (self, s_settled, self, deadline);
     if (status != STINT_ERR_PENDING)
         return status;
-    if (self->pushes.full)
-        return stint_client_fail (self, STINT_ERR_FULL, "%s", self->pushes.text);
-    return stint_client_late (self, false);
+    return self->pushes.full ? stint_client_fail_full (self)
+                             : stint_client_late (self, false);
 }
 
 static void
@@ -450,6 +472,7 @@ s_end_single (stint_client_t *self, uint64_t *id)
     stint_pushes_t *pushes = &self->pushes;
     stint_pushes_told (pushes, &self->dealer);
     bool taken = pushes->single_status == STINT_ERR_TAKEN;
+    self->cause = pushes->single_status == STINT_OK ? STINT_ERROR_NONE : pushes->cause;
     if (id && (taken || pushes->single_status == STINT_OK))
         *id = pushes->single_id;
     if (taken)

@@ -139,11 +139,14 @@ stint_status_t
 stint_batch_state (stint_batch_t *self)
 {
     const stint_pushes_t *pushes = &self->client->pushes;
-    if (self->failed == STINT_OK && pushes->batch_status != STINT_OK)
+    if (self->failed == STINT_OK && pushes->batch_status != STINT_OK) {
         stint_batch_fail (self, pushes->batch_status, pushes->text);
-    if (self->failed != STINT_OK)
-        return stint_client_fail (self->client, self->failed, "%s", self->text);
-    return STINT_OK;
+        self->cause = pushes->cause;
+    }
+    if (self->failed == STINT_OK)
+        return STINT_OK;
+    self->client->cause = self->cause;
+    return stint_client_fail (self->client, self->failed, "%s", self->text);
 }
 
 bool
@@ -167,7 +170,7 @@ s_late (stint_batch_t *self)
 {
     stint_client_t *client = self->client;
     if (client->pushes.full)
-        return stint_client_fail (client, STINT_ERR_FULL, "%s", client->pushes.text);
+        return stint_client_fail_full (client);
     return stint_client_late (client, client->dealer.up);
 }
 

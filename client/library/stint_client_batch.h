@@ -61,6 +61,7 @@ struct stint_batch {
 
     uint64_t ended [STINT_CANCELLED + 1];  //  Results returned to the caller, by state
     stint_status_t failed;                 //  STINT_OK, or why the batch cannot continue
+    stint_error_cause_t cause;             //  Cause of `failed`, if that is a refusal
     char text [384];                       //  Explanation of `failed`
     uint32_t calls;                        //  Calls since the connection was last checked
     int64_t glanced_at;  //  When the connection was last checked, by the coarse clock

@@ -47,6 +47,7 @@ void
 stint_batch_fail (stint_batch_t *self, stint_status_t status, const char *text)
 {
     self->failed = status;
+    self->cause = STINT_ERROR_NONE;
     snprintf (self->text, sizeof self->text, "batch %s: %s", self->name, text);
 }
 
@@ -234,5 +235,6 @@ stint_batch_refused (stint_batch_t *self, const stint_message_t *message)
     char text [240];
     stint_text_copy_line (text, sizeof text, message->text);
     stint_batch_fail (self, stint_error_status (message->error), text);
+    self->cause = stint_client_cause_of (message);
     return true;
 }

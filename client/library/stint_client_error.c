@@ -5,7 +5,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_self.h"
 #include "common/os/stint_clock.h"
@@ -16,6 +18,35 @@ const char *
 stint_client_error (const stint_client_t *self)
 {
     return self->error;
+}
+
+stint_error_cause_t
+stint_client_cause (const stint_client_t *self)
+{
+    return self->cause;
+}
+
+#define TEXT_ROW(cause, code, words) {STINT_ERROR_##cause, code, words},
+
+stint_error_cause_t
+stint_client_cause_of (const stint_message_t *message)
+{
+    static const struct {
+        stint_error_cause_t cause;
+        const char *code;
+        const char *words;
+    } rows [] = {STINT_COMPAT_TEXTS (TEXT_ROW)};
+    if (stint_wire_has (message, 'o'))
+        return stint_error_find (message->operation);
+    stint_bytes_t code =
+        message->command == STP_FULL ? stint_bytes_of ("full") : message->error;
+    for (size_t at = 0; at < sizeof rows / sizeof *rows && message->text.size > 0; at++) {
+        if (stint_text_is (code, rows [at].code)
+            && memmem (message->text.data, message->text.size, rows [at].words,
+                       strlen (rows [at].words)))
+            return rows [at].cause;
+    }
+    return STINT_ERROR_NONE;
 }
 
 stint_status_t
@@ -111,6 +142,7 @@ stint_client_refuse (stint_client_t *self, const stint_message_t *message)
 {
     char text [256];
     stint_text_copy_line (text, sizeof text, message->text);
+    self->cause = stint_client_cause_of (message);
     if (message->command == STP_FULL)
         return stint_client_fail (self, STINT_ERR_FULL, "%s",
                                   text [0] ? text : stint_strerror (STINT_ERR_FULL));
@@ -118,6 +150,13 @@ stint_client_refuse (stint_client_t *self, const stint_message_t *message)
     stint_text_copy_line (code, sizeof code, message->error);
     return stint_client_fail (self, stint_error_status (message->error),
                               "the broker refused it: %s (%s)", text, code);
+}
+
+stint_status_t
+stint_client_fail_full (stint_client_t *self)
+{
+    self->cause = self->pushes.cause;
+    return stint_client_fail (self, STINT_ERR_FULL, "%s", self->pushes.text);
 }
 
 stint_status_t

@@ -23,6 +23,12 @@ stint_status_t stint_client_bad_name (stint_client_t *self, const char *name);
 stint_status_t stint_client_too_large (stint_client_t *self, size_t size);
 stint_status_t stint_client_refuse (stint_client_t *self, const stint_message_t *message);
 
+//  Sets the error text for pushes that still wait for room, and returns STINT_ERR_FULL.
+stint_status_t stint_client_fail_full (stint_client_t *self);
+
+//  Returns the cause of a FULL or ERROR.
+stint_error_cause_t stint_client_cause_of (const stint_message_t *message);
+
 //  Returns STINT_OK while the current call can still succeed, or else the reason why it
 //  cannot, with an error text.
 stint_status_t stint_client_hopeless (stint_client_t *self);

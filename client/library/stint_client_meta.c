@@ -3,8 +3,8 @@
 
 #include "client/library/stint_client_meta.h"
 
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_self.h"
-#include "common/proto/stint_fields.h"
 #include "common/proto/stint_meta.h"
 
 #include <assert.h>
@@ -73,23 +73,6 @@ s_add (stint_client_t *self, const char *name, const char *value)
         s_set (self, &map, 1);
 }
 
-//  Asks the broker whether all brokers of its cluster can store metadata. Older brokers do
-//  not mention it.
-
-static stint_status_t
-s_ask (stint_client_t *self, bool *takes)
-{
-    stint_bytes_t answer;
-    stint_status_t status =
-        stint_client_query (self, &(stint_query_t){.what = "ping"}, &answer);
-    *takes = false;
-    if (status != STINT_OK)
-        return status;
-    stint_reader_t reader = stint_reader_of (answer);
-    *takes = stint_read_find (&reader, FIELD_META) && stint_read_number (&reader) == 1;
-    return STINT_OK;
-}
-
 stint_status_t
 stint_client_take_trace (stint_client_t *self)
 {
@@ -102,7 +85,7 @@ stint_client_take_trace (stint_client_t *self)
                             STINT_TRACE_PARENT)
                .data)
         return STINT_OK;
-    stint_status_t status = s_ask (self, &takes);
+    stint_status_t status = stint_compat_can (self, STINT_CAN_META, &takes);
     if (status != STINT_OK || !takes)
         return status;
     s_add (self, STINT_TRACE_PARENT, parent);

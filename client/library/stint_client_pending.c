@@ -189,6 +189,9 @@ stint_calls_deliver (stint_client_t *client)
         strncat (client->error, answer.error, sizeof client->error - 1);
         strncat (client->hint, answer.hint, sizeof client->hint - 1);
         client->failure = call->status;
+        client->cause = call->status != STINT_OK && answer.message
+                            ? stint_client_cause_of (answer.message)
+                            : STINT_ERROR_NONE;
         if (call->done)
             call->done (&answer, call->argument);
         s_free (call);

@@ -3,6 +3,7 @@
 
 #include "client/library/stint_client_pushes.h"
 
+#include "client/library/stint_client_error.h"
 #include "common/containers/stint_memory.h"
 #include "common/proto/stint_error.h"
 #include "common/text/stint_text.h"
@@ -22,9 +23,6 @@
 //  Time that the client waits before it repeats pushes after the error `sequence`, or
 //  sends a smaller part.
 #define SEQUENCE_MS 10
-
-//  These words are in the refusal of a push that would fit in smaller parts.
-#define TOO_LARGE "one push"
 
 static void
 s_new_producer (stint_pushes_t *self)
@@ -370,10 +368,17 @@ s_refuse (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t *push
 }
 
 static void
+s_note_refusal (stint_pushes_t *self, const stint_message_t *message)
+{
+    stint_text_copy_line (self->text, sizeof self->text, message->text);
+    self->cause = stint_client_cause_of (message);
+}
+
+static void
 s_on_full (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push, uint64_t place,
            const stint_message_t *message, int64_t now)
 {
-    stint_text_copy_line (self->text, sizeof self->text, message->text);
+    s_note_refusal (self, message);
     if (push->batch == 0) {
         s_refuse (self, dealer, push, STINT_ERR_FULL);
         return;
@@ -395,7 +400,7 @@ s_on_error (stint_pushes_t *self, stint_dealer_t *dealer, stint_push_t *push,
             const stint_message_t *message)
 {
     push->id = message->id;
-    stint_text_copy_line (self->text, sizeof self->text, message->text);
+    s_note_refusal (self, message);
     stint_status_t status = stint_error_status (message->error);
 
     //  The broker no longer knows this producer, so it may have accepted the push earlier
@@ -411,6 +416,7 @@ static void
 s_on_state (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t *push,
             const stint_message_t *message)
 {
+    self->cause = STINT_ERROR_KEY_TAKEN;
     self->state.size = 0;
     stint_write_raw (&self->state, message->fields);
     s_refuse (self, dealer, push, STINT_ERR_TAKEN);
@@ -426,24 +432,13 @@ s_on_sequence (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t 
 {
     bool oldest = push == s_push (self, self->head);
     if (oldest && stint_wire_has (message, 's') && message->sequence != push->sequence) {
-        stint_text_copy_line (self->text, sizeof self->text, message->text);
+        s_note_refusal (self, message);
         s_refuse (self, dealer, push, STINT_ERR_PROTOCOL);
         return;
     }
     self->cursor = self->head;
     if (self->again_at == 0)
         self->again_at = now + SEQUENCE_MS;
-}
-
-//  Returns true if the broker has refused a push because it alone exceeds a limit.
-
-static bool
-s_is_too_large (const stint_message_t *message)
-{
-    return message->command == STP_ERROR && stint_text_is (message->error, "invalid")
-           && message->text.size > 0
-           && memmem (message->text.data, message->text.size, TOO_LARGE,
-                      strlen (TOO_LARGE));
 }
 
 bool
@@ -469,7 +464,8 @@ stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
     bool stale = push->expected > 1;
     if (push->expected > 0)
         push->expected--;
-    bool large = s_is_too_large (message);
+    bool large = message->command == STP_ERROR
+                 && stint_client_cause_of (message) == STINT_ERROR_PUSH_TOO_LARGE;
     push->refusals += sequence || large || message->command == STP_FULL;
     bool full = message->command == STP_FULL || (large && s_is_divisible (self, push));
 

@@ -70,6 +70,7 @@ typedef struct {
     int64_t answered_at;  //  When the last answer arrived
     bool full;            //  The last answer was FULL
     char text [256];      //  Text of the last refusal
+    stint_error_cause_t cause;  //  Its cause
 
     stint_packet_t *single;        //  The last single push, until its result was returned
     stint_status_t single_status;  //  The push's status; STINT_ERR_PENDING: unanswered

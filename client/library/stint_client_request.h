@@ -41,6 +41,10 @@ void stint_client_entries (stint_client_t *self, const stint_entry_t *entries,
 int64_t stint_client_write_query (stint_client_t *self, const stint_query_t *query,
                                   uint64_t worker, const char *reason);
 
+//  Sets *last to the highest number that a task has got. `group` may be null.
+stint_status_t stint_client_find_last (stint_client_t *self, const char *group,
+                                       uint64_t *last);
+
 #define STINT_NEXT_OPEN UINT64_MAX  //  The broker decides when a schedule runs next
 
 //  Begins a call, writes a SCHEDULE that sets a schedule into self->out, and sets the
@@ -58,6 +62,11 @@ stint_status_t stint_client_ask (stint_client_t *self, stp_command_t command,
 //  Finds the rule of a time zone that is given by name, for STINT_ZONE_MAX bytes and a
 //  null. For a time zone in another form, or null, the rule stays empty.
 stint_status_t stint_client_find_rule (stint_client_t *self, const char *zone, char *rule);
+
+//  Works like stint_client_wait for the task `id`, which has this unique key. If a push
+//  replaces the task, the wait goes on with the new one. Without a key, it does not.
+stint_status_t stint_client_wait_key (stint_client_t *self, const char *group,
+                                      const char *key, uint64_t id, stint_result_t *result);
 
 //  Waits until all pushes are answered.
 stint_status_t stint_client_settle (stint_client_t *self, int64_t deadline);

@@ -54,6 +54,7 @@ struct stint_client {
     char *locks;                 //  Names of the locks that it holds, after blanks; or null
     stint_status_t refused;      //  An ERROR without a request number, for the current call
     stint_status_t failure;      //  Status of the last failed call
+    stint_error_cause_t cause;   //  Cause of the refusal in the current call
     char error [640];            //  Explanation of the last failure
     char hint [STINT_HINT_MAX];  //  Remedy for the last failure
 };

@@ -183,8 +183,7 @@ s_negotiate (stint_client_t *self, stint_branch_t *branch, s_request_t request)
     uint64_t use = branch->step.use;
     if (!branch->legacy) {
         stint_status_t status = s_ask (self, &branch->step, &request, STP_OUTCOME);
-        if (status != STINT_ERR_INVALID
-            || !strstr (stint_client_error (self), "o of a step is unknown"))
+        if (status == STINT_OK || self->cause != STINT_ERROR_UNKNOWN_OPERATION)
             return status;
     }
     if (branch->modern || !request.older)
@@ -422,12 +421,8 @@ s_push_rest (stint_client_t *self, const char *name, stint_children_t *children)
 static stint_status_t
 s_retry_failed (stint_client_t *self, const stint_children_t *children)
 {
-    stint_status_t status = STINT_OK;
-    stint_changed_t changed = {.more = true};
     stint_selection_t all = {.group = children->group, .batch = children->batch};
-    for (; changed.more && status == STINT_OK; all.after = changed.after)
-        status = stint_client_change (self, STINT_CHANGE_RETRY, &all, &changed);
-    return status;
+    return stint_client_change_all (self, STINT_CHANGE_RETRY, &all, NULL);
 }
 
 stint_status_t

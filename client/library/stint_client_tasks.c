@@ -6,8 +6,10 @@
 #include <assert.h>
 #include <string.h>
 
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_self.h"
 #include "client/library/stint_client_step.h"
+#include "client/library/stint_client_sweep.h"
 #include "common/proto/stint_fields.h"
 
 //  Changes tasks that have failed for a reason, or that have a step, unless they are null.
@@ -16,27 +18,10 @@ static stint_status_t
 s_change (stint_client_t *self, stint_change_t change, const stint_selection_t *selection,
           const char *reason, const char *step, stint_changed_t *changed)
 {
-    static const stp_command_t commands [] = {[STINT_CHANGE_CANCEL] = STP_CANCEL,
-                                              [STINT_CHANGE_RETRY] = STP_RETRY,
-                                              [STINT_CHANGE_DROP] = STP_DROP};
     assert (selection && changed && (selection->task || selection->group));
+    const stint_sweep_t sweep = {change, *selection, reason, step, 0, 0};
     memset (changed, 0, sizeof *changed);
-    int64_t deadline = stint_client_request (self, commands [change]);
-    stint_client_value (self, 'i', selection->task);
-    stint_client_name (self, 'n', step);
-    stint_client_value (self, 'w', step ? stint_dealer_random () : 0);
-    if (!selection->task) {
-        stint_client_name (self, 'g', selection->group);
-        stint_client_value (self, 'b', selection->batch);
-        //  An older broker ignores the reason, but refuses this state
-        stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : selection->state);
-        stint_client_value (self, 'a', selection->after);
-        stint_client_text (self, 'm', reason);
-    }
-    stint_status_t status = stint_client_ask (self, STP_ACCEPTED, deadline);
-    if (status == STINT_ERR_TAKEN)
-        return stint_client_fail (self, status, "task %llu has its unique key",
-                                  (unsigned long long) self->answer->message.id);
+    stint_status_t status = stint_sweep_ask (&sweep, self);
     if (status != STINT_OK)
         return status;
     const stint_message_t *message = &self->answer->message;
@@ -49,6 +34,18 @@ stint_client_change (stint_client_t *self, stint_change_t change,
                      const stint_selection_t *selection, stint_changed_t *changed)
 {
     return s_change (self, change, selection, NULL, NULL, changed);
+}
+
+stint_status_t
+stint_client_change_all (stint_client_t *self, stint_change_t change,
+                         const stint_selection_t *selection, uint64_t *count)
+{
+    assert (selection && (selection->task || selection->group));
+    stint_sweep_t sweep = {.change = change, .selection = *selection};
+    stint_status_t status = stint_sweep_all (&sweep, self);
+    if (count)
+        *count = sweep.count;
+    return status;
 }
 
 stint_status_t
@@ -99,7 +96,7 @@ stint_client_find_task (stint_client_t *self, const char *group, const char *key
     *task = 0;
     if (status == STINT_ERR_NOT_FOUND)
         return stint_client_fail (self, status, "no task of the group has this unique key");
-    if (status == STINT_ERR_INVALID && stint_wire_name_valid (stint_bytes_of (group)))
+    if (stint_compat_is_unknown (self))
         return stint_client_fail (
             self, status,
             "the broker is too old to find a task by its key; upgrade it, or use the id");

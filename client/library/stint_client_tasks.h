@@ -21,7 +21,7 @@ typedef struct {
     uint64_t task;        //  Only this task; 0: tasks of a group
     const char *group;    //  Tasks of this group; null for a single task
     uint64_t batch;       //  Only tasks of this batch; 0: all
-    stint_state_t state;  //  Only tasks in this state; 0: all
+    stint_state_t state;  //  Only tasks in this state, or STINT_RETRYING; 0: all
     uint64_t after;       //  Only tasks with a higher number than this
 } stint_selection_t;
 
@@ -43,6 +43,14 @@ STINT_EXPORT stint_status_t stint_client_change (stint_client_t *self,
                                                  stint_change_t change,
                                                  const stint_selection_t *selection,
                                                  stint_changed_t *changed);
+
+//  Works like stint_client_change, but changes all selected tasks, except those that are
+//  pushed after it has begun. The timeout applies to each part. Unless `count` is null,
+//  sets *count to the number of changed tasks, also after an error.
+STINT_EXPORT stint_status_t stint_client_change_all (stint_client_t *self,
+                                                     stint_change_t change,
+                                                     const stint_selection_t *selection,
+                                                     uint64_t *count);
 
 //  Works like stint_client_change, but selects only dead tasks of a group that have failed
 //  for this reason, which is a text from the query "failures" (PROTOCOL.md, section 8).

@@ -136,7 +136,11 @@ export interface Result extends Buffer {
 /** Tasks that {@link Client.cancel}, `retry`, `drop` and `ls` apply to. */
 export interface Selection {
     group: string;
-    state?: State;
+    /**
+     * `null` selects all states in which the change is possible. So does a missing state, but
+     * `retry` and `drop` then warn, because the other clients select only dead tasks.
+     */
+    state?: State | "retrying" | null;
     batch?: Batch;
 }
 
@@ -1024,11 +1028,36 @@ export function aroundPush(hook: Hook<Push>): () => void;
  */
 export function aroundAttempt(hook: Hook<Payload>): () => void;
 
+/** Why the broker has refused a request: see common/PROTOCOL.md. A later broker may have more. */
+//  begin table causes_types: make tables
+export type Cause =
+    "other_protocol" | "malformed" | "unknown_command" | "unknown_operation" | "unknown_option" |
+    "invalid_value" | "push_too_large" | "dependency" | "task_state" | "retry_barred" | "no_task" |
+    "no_group" | "no_batch" | "no_step" | "no_schedule" | "no_worker" | "no_holder" | "no_mark" |
+    "no_token" | "no_producer" | "restored" | "no_right" | "lock_held" | "lock_lost" |
+    "attempt_ended" | "group_version" | "out_of_sequence" | "task_ended" | "children_gone" |
+    "group_has_tasks" | "group_has_schedule" | "group_has_keys" | "group_draining" |
+    "batch_sealed" | "batch_moved" | "batch_aborted" | "key_taken" | "token_taken" | "step_used" |
+    "step_begun" | "old_worker" | "stopping" | "old_cluster" | "max_tasks" | "max_bytes" |
+    "key_tasks" | "key_bytes" | "quota" | "many_needs" | "store_size" | "store_missing" |
+    "store_unreadable" | "disk_full" | "disk_slow" | "disk_stalled" | "step_not_ready" |
+    "full_tasks" | "full_keys" | "full_dependencies" | "full_steps" | "full_children" |
+    "full_groups" | "full_batches" | "full_producers" | "full_schedules" | "full_locks" |
+    "full_sessions" | "full_workers" | "full_watches" | "full_takes" | "full_memory";
+//  end table
+
+/** The causes by name, as in `error.causeCode === Cause.GROUP_DRAINING`. */
+export const Cause: { readonly [Name in Cause as Uppercase<Name>]: Name };
+
 /** The broker does not do what was asked. A {@link Handler} throws it to refuse a task for good. */
 export class Refused extends Error {
-    constructor(message?: string, options?: { code?: string; task?: Task; cause?: unknown });
-    /** The word for the reason in common/PROTOCOL.md, such as `"denied"`. */
+    constructor(message?: string, options?: {
+        code?: string; causeCode?: Cause; task?: Task; cause?: unknown;
+    });
+    /** The error code in common/PROTOCOL.md, such as `"denied"`. */
     readonly code?: string;
+    /** The finer cause. Brokers before 0.3.0 tell only some causes. */
+    readonly causeCode?: Cause;
     /** The task that prevents it. */
     readonly task?: Task;
 }

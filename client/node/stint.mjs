@@ -14,6 +14,6 @@ import * as own from "./lib/exports.mjs";
 
 //  Under Jest, `import` must return the same copy of the package as `require` (lib/jest.cjs).
 export const {
-    App, Client, Failed, Later, Payload, Refused, TimedOut, aroundAttempt, aroundPush, current,
-    inPlace, serve,
+    App, Cause, Client, Failed, Later, Payload, Refused, TimedOut, aroundAttempt, aroundPush,
+    current, inPlace, serve,
 } = import.meta.jest?.requireActual("./stint.cjs") ?? own;

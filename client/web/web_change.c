@@ -4,25 +4,15 @@
 #include "client/web/web_change.h"
 
 #include "client/library/stint_client_admin.h"
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_lock.h"
 #include "client/library/stint_client_marks.h"
 #include "client/library/stint_client_schedule.h"
 #include "client/library/stint_client_sets.h"
 #include "client/library/stint_client_step.h"
-#include "client/library/stint_client_tasks.h"
+#include "client/library/stint_client_sweep.h"
 #include "client/shared/print/answer.h"
 #include "common/text/stint_json.h"
-
-#define RETRYING_MAX 100  //  Retrying tasks that are cancelled in one part
-
-stint_status_t
-web_change_can_select (stint_client_t *client)
-{
-    stint_bytes_t answer;
-    stint_query_t query = {.what = "failures", .limit = 1};
-    stint_status_t status = stint_client_query (client, &query, &answer);
-    return status == STINT_ERR_INVALID ? STINT_ERR_PROTOCOL : status;
-}
 
 //  ---------------------------------------------------------------------------------
 //  Tasks
@@ -35,85 +25,29 @@ s_kind (web_do_t what)
                                  : STINT_CHANGE_CANCEL;
 }
 
-stint_status_t
-web_change_find_last (stint_client_t *client, const char *group, uint64_t *last)
-{
-    stint_bytes_t answer;
-    stint_query_t query = {
-        .what = "tasks", .group = group, .after = UINT64_MAX >> 1, .limit = 1};
-    stint_status_t status = stint_client_query (client, &query, &answer);
-    *last = status == STINT_OK ? answer_number (answer, FIELD_LAST) : 0;
-    return status;
-}
-
-//  Cancels the next part of the retrying tasks of a group. The broker selects these only in
-//  a query, so they are cancelled one by one.
-
-static stint_status_t
-s_cancel_retrying (stint_client_t *client, const web_action_t *action,
-                   stint_changed_t *changed)
-{
-    stint_bytes_t answer;
-    stint_query_t query = {.what = "tasks",
-                           .group = action->group,
-                           .state = action->state,
-                           .after = action->after,
-                           .limit = RETRYING_MAX};
-    stint_status_t status = stint_client_query (client, &query, &answer);
-    if (status != STINT_OK)
-        return status;
-    uint64_t ids [RETRYING_MAX];
-    size_t count = 0;
-    changed->after = answer_number (answer, FIELD_AFTER);
-    changed->more = changed->after > action->after;
-    stint_bytes_t list = answer_elements (answer, FIELD_TASKS);
-    for (stint_bytes_t task; count < RETRYING_MAX && answer_next (&list, &task);) {
-        uint64_t id = answer_number (task, FIELD_TASK);
-        if (id <= action->last
-            && (!action->batch || answer_number (task, FIELD_BATCH) == action->batch))
-            ids [count++] = id;
-    }
-    for (size_t at = 0; at < count; at++) {
-        stint_changed_t one = {.count = 0};
-        status = stint_client_change (client, STINT_CHANGE_CANCEL,
-                                      &(stint_selection_t){.task = ids [at]}, &one);
-        //  The task may have ended since the query
-        if (status != STINT_OK && status != STINT_ERR_NOT_FOUND
-            && status != STINT_ERR_INVALID)
-            return status;
-        changed->count += one.count;
-    }
-    return STINT_OK;
-}
-
 //  Changes one task, or the next part of the tasks of a group. Tasks that are pushed
 //  meanwhile stay as they are.
 
 static stint_status_t
 s_change_tasks (stint_client_t *client, web_action_t *action, uint64_t *count)
 {
-    stint_changed_t changed = {.count = 0};
-    stint_selection_t selection = {.task = action->task,
-                                   .group = action->task ? NULL : action->group,
-                                   .batch = action->batch,
-                                   .state = action->state,
-                                   .after = action->after};
+    stint_sweep_t sweep = {.change = s_kind (action->what),
+                           .selection = {.task = action->task,
+                                         .group = action->task ? NULL : action->group,
+                                         .batch = action->batch,
+                                         .state = action->state,
+                                         .after = action->after},
+                           .reason = action->by_reason ? action->reason : NULL,
+                           .last = action->last};
     stint_status_t status = STINT_OK;
-    if (!action->task && action->last == 0)
-        status = web_change_find_last (client, action->group, &action->last);
-    if (status == STINT_OK && action->by_reason && action->after == 0)
-        status = web_change_can_select (client);
-    if (status == STINT_OK && action->state == STINT_RETRYING)
-        status = s_cancel_retrying (client, action, &changed);
-    else if (status == STINT_OK)
-        status = stint_client_change_failed (client, s_kind (action->what), &selection,
-                                             action->by_reason ? action->reason : NULL,
-                                             &changed);
-    if (status != STINT_OK)
-        return status;
-    *count += changed.count;
-    action->after = changed.after;
-    return changed.more && changed.after < action->last ? STINT_ERR_PENDING : STINT_OK;
+    if (action->by_reason && action->after == 0)
+        status = stint_compat_selects_reasons (client);
+    if (status == STINT_OK)
+        status = stint_sweep_next (&sweep, client);
+    *count += sweep.count;
+    action->after = sweep.selection.after;
+    action->last = sweep.last;
+    return status;
 }
 
 //  ---------------------------------------------------------------------------------

@@ -15,12 +15,4 @@
 stint_status_t web_change_do (FILE *file, stint_client_t *client, web_action_t *action,
                               uint64_t *changed);
 
-//  Returns STINT_OK if the broker can select tasks by their worker and by the reason of
-//  their failure. An older broker would ignore that, and select all tasks of the group.
-stint_status_t web_change_can_select (stint_client_t *client);
-
-//  Sets *last to the highest number that a task has got. `group` may be null.
-stint_status_t web_change_find_last (stint_client_t *client, const char *group,
-                                     uint64_t *last);
-
 #endif

@@ -5,12 +5,13 @@
 
 #include <string.h>
 
+#include "client/library/stint_client_compat.h"
+#include "client/library/stint_client_request.h"
 #include "client/library/stint_client_step.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
 #include "client/shared/print/task_view.h"
-#include "client/web/web_change.h"
 #include "common/os/stint_clock.h"
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_reason.h"
@@ -163,7 +164,8 @@ s_collect_newest (pages_t *pages, uint64_t end, stint_writer_t *rows)
 stint_status_t
 web_tasks_list (stint_json_t *json, stint_client_t *client, const web_want_t *want)
 {
-    stint_status_t status = *want->reason ? web_change_can_select (client) : STINT_OK;
+    stint_status_t status =
+        *want->reason ? stint_compat_selects_reasons (client) : STINT_OK;
     if (status != STINT_OK)
         return status;
     stint_writer_t rows = {.data = NULL};
@@ -291,7 +293,7 @@ web_tasks_search (stint_json_t *json, stint_client_t *client, const web_want_t *
 {
     uint64_t last;
     const char *group = *want->group ? want->group : NULL;
-    stint_status_t status = web_change_find_last (client, group, &last);
+    stint_status_t status = stint_client_find_last (client, group, &last);
     if (status != STINT_OK)
         return status;
     stint_writer_t copies = {.data = NULL};

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/json/json.h"
@@ -258,7 +259,7 @@ s_worker (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     stint_json_object (json, NULL);
     json_packed (json, "worker", row, NULL);
     stint_query_t query = {.what = "tasks", .limit = WEB_ROWS_MAX};
-    if (web_change_can_select (client) == STINT_OK)
+    if (stint_compat_selects_reasons (client) == STINT_OK)
         stint_client_query_tasks (client, &query, want->number, NULL, &answer);
     s_put_member (json, FIELD_TASKS, answer);
     stint_json_object_end (json);

@@ -1,9 +1,11 @@
-//  stint_error: texts for status codes and task states, and the status for an error code
+//  stint_error: texts for status codes and task states, and the table of error causes
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/proto/stint_error.h"
 
 #include "common/text/stint_text.h"
+
+#include <assert.h>
 
 const char *
 stint_strerror (stint_status_t status)
@@ -50,4 +52,37 @@ stint_error_status (stint_bytes_t code)
             return refusals [index].status;
     }
     return STINT_ERR_PROTOCOL;
+}
+
+#define CAUSE_ROW(cause, name, code, meaning) {name, code},
+
+static const struct {
+    const char *name;
+    const char *code;
+} s_causes [] = {{"", ""}, STINT_ERROR_CAUSES (CAUSE_ROW, CAUSE_ROW)};
+
+#define CAUSES (sizeof s_causes / sizeof s_causes [0])
+
+const char *
+stint_error_name (stint_error_cause_t cause)
+{
+    assert (cause < CAUSES);
+    return s_causes [cause].name;
+}
+
+const char *
+stint_error_code (stint_error_cause_t cause)
+{
+    assert (cause < CAUSES && *s_causes [cause].code);
+    return s_causes [cause].code;
+}
+
+stint_error_cause_t
+stint_error_find (stint_bytes_t name)
+{
+    for (size_t cause = 1; cause < CAUSES; cause++) {
+        if (stint_text_is (name, s_causes [cause].name))
+            return (stint_error_cause_t) cause;
+    }
+    return STINT_ERROR_NONE;
 }

@@ -26,6 +26,7 @@
 #define FIELD_BEHIND "behind"
 #define FIELD_BLOCKED "blocked"
 #define FIELD_BOUNDS "bounds"
+#define FIELD_CAPABILITIES "capabilities"
 #define FIELD_CHANGING "changing"
 #define FIELD_CLUSTER "cluster"
 #define FIELD_CONNECTED "connected"

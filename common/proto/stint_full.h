@@ -1,13 +1,13 @@
 //  stint_full: the broker's refusals for a full table, and what makes room in each table
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Brokers of all versions refuse with the same texts, and programs recognize a table by
-//  them, so a text never changes. To add a refusal, add a name here, a row in stint_full.c,
-//  and a case in broker/core/policy/full_tables.c. Then run `make tables`.
+//  To add a table, add a name here, a row in stint_full.c, a cause in stint_error.h, and a
+//  case in broker/core/policy/full_tables.c. Then run `make tables`.
 
 #ifndef STINT_FULL_H
 #define STINT_FULL_H
 
+#include "common/stint.h"
 #include "common/text/stint_words.h"
 
 typedef enum {
@@ -30,11 +30,12 @@ typedef enum {
 } stint_full_t;
 
 typedef struct {
-    const char *name;     //  Name of the table in the query `status`, and in alerts
-    const char *setting;  //  Setting of the broker that limits the table
-    const char *text;     //  Text of the refusal
-    const char *early;    //  Text of a refusal that keeps a reserve free; null: none
-    const char *remedy;   //  What makes room, as an order to the user
+    stint_error_cause_t cause;  //  Cause of the refusal
+    const char *name;           //  Name of the table in the query `status`, and in alerts
+    const char *setting;        //  Setting of the broker that limits the table
+    const char *text;           //  Text of the refusal
+    const char *early;          //  Text of a refusal that keeps a reserve free; null: none
+    const char *remedy;         //  What makes room, as an order to the user
     const char *command;  //  The same for a shell; "": there is no such command. The user
                           //  replaces words in capitals
 } stint_full_row_t;
@@ -43,8 +44,9 @@ typedef struct {
 const stint_full_row_t *stint_full_row (stint_full_t table);
 const char *stint_full_text (stint_full_t table);
 
-//  Returns the table with whose refusal a text begins, or STINT_FULL_NONE.
-stint_full_t stint_full_find (const char *text);
+//  Return the table with this cause or this name, or STINT_FULL_NONE.
+stint_full_t stint_full_of (stint_error_cause_t cause);
+stint_full_t stint_full_named (const char *name);
 
 //  Adds the advice for a table to a sentence: its remedy with the command, and the setting
 //  to raise otherwise. `between` separates these two.

@@ -7,6 +7,7 @@
 #define STINT_STP_H
 
 #include "common/proto/stint_wire_table.h"
+#include "common/stint.h"
 
 #include <stddef.h>
 
@@ -29,7 +30,6 @@
 
 #define STINT_CAPACITY_MAX 65536       //  Tasks that a worker may hold
 #define STINT_DEAD_FOR 9               //  In a selection: dead for the reason in m
-#define STINT_RETRYING 10              //  In a query: waits after a failed attempt
 #define STINT_AFTER_MAX 256            //  Tasks and batches that a task may wait for
 #define STINT_SCHEDULE_MAX 4096        //  Bytes of the payload of a schedule's tasks
 #define STINT_LOCK_VALUE_MAX 4096      //  Bytes of the value of a lock

@@ -36,20 +36,32 @@ typedef enum {
     FIELD_MAP      //  stint_bytes_t, the whole map
 } s_type_t;
 
-#define FIELD_ROW(letter, type, member, count)                                             \
-    {#letter [0], type, offsetof (stint_message_t, member),                                \
-     offsetof (stint_message_t, count)},
-#define NUMBER_ROW(letter, member, ...) FIELD_ROW (letter, FIELD_NUMBER, member, member)
-#define TEXT_ROW(letter, member, ...) FIELD_ROW (letter, FIELD_TEXT, member, member)
-#define LIST_ROW(letter, member, ...) FIELD_ROW (letter, FIELD_LIST, member, member##_count)
-#define MAP_ROW(letter, member, ...) FIELD_ROW (letter, FIELD_MAP, member, member)
+#define FIELD_ROW(letter, type, member, count, what)                                       \
+    {#letter [0],                                                                          \
+     type,                                                                                 \
+     offsetof (stint_message_t, member),                                                   \
+     offsetof (stint_message_t, count),                                                    \
+     "the field " #letter " must be " what,                                                \
+     "the field " #letter " is missing",                                                   \
+     "the field " #letter " occurs twice"},
+#define NUMBER_ROW(letter, member, ...)                                                    \
+    FIELD_ROW (letter, FIELD_NUMBER, member, member, "an integer from 0")
+#define TEXT_ROW(letter, member, ...)                                                      \
+    FIELD_ROW (letter, FIELD_TEXT, member, member, "a str or a bin")
+#define LIST_ROW(letter, member, ...)                                                      \
+    FIELD_ROW (letter, FIELD_LIST, member, member##_count, "an array")
+#define MAP_ROW(letter, member, ...) FIELD_ROW (letter, FIELD_MAP, member, member, "a map")
 
 static const struct {
     char letter;
-    uint8_t type;   //  Type of the field, an s_type_t
-    size_t offset;  //  Offset of the member in stint_message_t
-    size_t count;   //  Offset of the member with the count, for lists
+    uint8_t type;     //  Type of the field, an s_type_t
+    uint16_t offset;  //  Offset of the member in stint_message_t
+    uint16_t count;   //  Offset of the member with the count, for lists
+    const char *mistyped, *missing, *twice;  //  Error messages
 } s_fields [] = {STINT_WIRE_FIELDS (NUMBER_ROW, TEXT_ROW, LIST_ROW, MAP_ROW)};
+
+#define NAME_RULE " is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . or -"
+#define MAP_RULE "the header has one complete msgpack map behind its first 5 bytes"
 
 #define FIELDS (sizeof s_fields / sizeof s_fields [0])
 
@@ -137,61 +149,63 @@ s_take_field (stint_message_t *self, size_t index, stint_reader_t *reader)
     }
 }
 
-//  Returns false if a required field is missing or a value exceeds its limit.
+//  Returns an error message if a required field is missing or a value exceeds its limit;
+//  otherwise null.
 
-static bool
-s_within_limits (const stint_message_t *self)
+static const char *
+s_check_limits (const stint_message_t *self)
 {
     for (const char *letter = s_commands [self->command].required; *letter; letter++) {
         if (!stint_wire_has (self, *letter))
-            return false;
+            return s_fields [s_find_field (*letter)].missing;
     }
     if (stint_wire_has (self, 'g') && !stint_wire_name_valid (self->group))
-        return false;
+        return "the name of a group in g" NAME_RULE;
     if (self->command == STP_BATCH && !stint_wire_name_valid (self->name))
-        return false;
+        return "the name of a batch in n" NAME_RULE;
     if (self->list_count > 0 && self->shape == SHAPE_NONE)
-        return false;
+        return "this command has no list t";
     bool endpoint = self->command == STP_BYE || self->command == STP_CLUSTER;
-    size_t name_max = endpoint ? STINT_ENDPOINT_MAX : STINT_GROUP_MAX;
-    return self->name.size <= name_max && self->list_count <= STINT_LIST_MAX
-           && self->groups_count <= STINT_GROUPS_MAX;
+    if (self->name.size > (endpoint ? STINT_ENDPOINT_MAX : STINT_GROUP_MAX))
+        return "n has at most 64 bytes, or 255 if it is an address";
+    if (self->list_count > STINT_LIST_MAX)
+        return "the list t has at most 4096 elements";
+    return self->groups_count > STINT_GROUPS_MAX ? "h has at most 16 groups" : NULL;
 }
 
 //  Reads one pair of the map. The value is validated and measured first, and then read from
-//  exactly these bytes, so that no value is skipped twice. Returns false if the pair is
-//  malformed.
+//  exactly these bytes, so that no value is skipped twice. Returns null, or an error
+//  message.
 
-static bool
+static const char *
 s_take_pair (stint_message_t *self, stint_reader_t *reader, size_t *items)
 {
     stint_bytes_t key = stint_read_bytes (reader);
     stint_bytes_t value = {reader->at, (size_t) (reader->end - reader->at)};
     if (reader->bad || value.size == 0)
-        return false;
+        return "each pair in the header's map has a str as its key, and a value";
     value.size = stint_pack_measure (value, STINT_PACK_DEPTH - 1, items);
     if (value.size == 0)
-        return false;
+        return "the header's values are complete msgpack, nested at most 8 deep, and at "
+               "most 262144 in all";
     reader->at += value.size;
     size_t field = key.size == 1 ? s_find_field ((char) key.data [0]) : FIELDS;
     if (field == FIELDS)
-        return true;
+        return NULL;
     if (stint_wire_has (self, s_fields [field].letter))
-        return false;
+        return s_fields [field].twice;
     self->has |= s_bit (s_fields [field].letter);
     stint_reader_t inside = stint_reader_of (value);
     s_take_field (self, field, &inside);
-    return !inside.bad;
+    return inside.bad ? s_fields [field].mistyped : NULL;
 }
 
-static stint_wire_status_t
+static const char *
 s_take_map (stint_message_t *self, stint_bytes_t map)
 {
-    if (!s_commands [self->command].name)
-        return STINT_WIRE_UNKNOWN;
     self->shape = (uint8_t) s_commands [self->command].shape;
     if (map.size == 0)
-        return s_within_limits (self) ? STINT_WIRE_OK : STINT_WIRE_MALFORMED;
+        return s_check_limits (self);
 
     //  Enough for lists whose elements have unknown additional values, and for long answers
     //  in f
@@ -199,33 +213,50 @@ s_take_map (stint_message_t *self, stint_bytes_t map)
     stint_reader_t reader = stint_reader_of (map);
     uint32_t pairs = stint_read_map (&reader);
     for (uint32_t pair = 0; pair < pairs; pair++) {
-        if (!s_take_pair (self, &reader, &items))
-            return STINT_WIRE_MALFORMED;
+        const char *fault = s_take_pair (self, &reader, &items);
+        if (fault)
+            return fault;
     }
-    if (reader.bad || reader.at != reader.end || !s_within_limits (self))
-        return STINT_WIRE_MALFORMED;
-    return STINT_WIRE_OK;
+    return reader.bad || reader.at != reader.end ? MAP_RULE : s_check_limits (self);
+}
+
+static const char *
+s_check_frames (const stint_bytes_t *frames, size_t frame_count)
+{
+    if (frames [0].size > STINT_HEADER_MAX)
+        return "the header has at most 1 MiB";
+    if (frame_count > STINT_FRAMES_MAX)
+        return "a message has at most 1024 frames";
+    for (size_t index = 1; index < frame_count; index++) {
+        if (frames [index].size > STINT_PAYLOAD_MAX)
+            return "a payload has at most 64 MiB";
+    }
+    return NULL;
 }
 
 stint_wire_status_t
 stint_wire_decode (stint_message_t *self, const stint_bytes_t *frames, size_t frame_count)
 {
     memset (self, 0, sizeof *self);
-    if (frame_count == 0 || frames [0].size < 5 || memcmp (frames [0].data, "STP", 3) != 0)
+    if (frame_count == 0 || frames [0].size < 5
+        || memcmp (frames [0].data, "STP", 3) != 0) {
+        self->fault = "a message begins with STP, the version and the command";
         return STINT_WIRE_FOREIGN;
+    }
     if (frames [0].data [3] != STINT_WIRE_VERSION)
         return STINT_WIRE_VERSION_BAD;
     self->command = (stp_command_t) frames [0].data [4];
-    if (frames [0].size > STINT_HEADER_MAX || frame_count > STINT_FRAMES_MAX)
+    self->fault = s_check_frames (frames, frame_count);
+    if (self->fault)
         return STINT_WIRE_MALFORMED;
 
     self->frames = frames + 1;
     self->frame_count = frame_count - 1;
-    for (size_t index = 1; index < frame_count; index++) {
-        if (frames [index].size > STINT_PAYLOAD_MAX)
-            return STINT_WIRE_MALFORMED;
-    }
-    return s_take_map (self, (stint_bytes_t){frames [0].data + 5, frames [0].size - 5});
+    if (!s_commands [self->command].name)
+        return STINT_WIRE_UNKNOWN;
+    self->fault =
+        s_take_map (self, (stint_bytes_t){frames [0].data + 5, frames [0].size - 5});
+    return self->fault ? STINT_WIRE_MALFORMED : STINT_WIRE_OK;
 }
 
 //  Reads a body: bytes in the header, the number of a payload frame, or nil.
@@ -386,6 +417,30 @@ stint_wire_next (stint_message_t *self, stint_item_t *item)
             s_take_item (self, shape, values, item);
     }
     return !self->list.bad;
+}
+
+const char *
+stint_wire_list_fault (stint_message_t message)
+{
+    static const char *const rules [] = {
+        [SHAPE_NONE] = "this command has no list t",
+        [SHAPE_PAYLOAD] = "an element of t is a body, or [body, delay, terms]; a body is a "
+                          "bin, a str, nil or the number of a frame",
+        [SHAPE_TASK] =
+            "an element of t is [task, fence, attempt, body, time limit, metadata]",
+        [SHAPE_NOTE] = "an element of t is [task, fence, done, text, age]",
+        [SHAPE_RESULT] = "an element of t is [task, fence, verdict, body, delay]",
+        [SHAPE_OUTCOME] = "an element of t is [task, place, state, attempts, body]",
+        [SHAPE_ATTEMPT] = "an element of t is [task, fence]"};
+    stint_item_t item = {.frame = 0};
+    for (size_t used = 0; !message.list.bad; used = message.frames_used) {
+        bool more = stint_wire_next (&message, &item);
+        if (item.frame && message.frames_used == used && message.list.bad)
+            return "a body that is a number names the next payload frame, from 1";
+        if (!more)
+            break;
+    }
+    return rules [message.shape];
 }
 
 bool

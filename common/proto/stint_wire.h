@@ -28,6 +28,7 @@ typedef struct {
     uint8_t shape;                //  Encoding of the elements of t
     const stint_bytes_t *frames;  //  Payload frames; borrowed
     size_t frame_count;           //  Number of payload frames
+    const char *fault;            //  The rule that a foreign or malformed message breaks
     size_t frames_used;           //  Payload frames already used by the list
 } stint_message_t;
 
@@ -69,6 +70,9 @@ bool stint_wire_has (const stint_message_t *self, char letter);
 //  Reads the next element of the message's list, in the format of its command. Returns
 //  false at the end of the list, and for a malformed element; list.bad tells which.
 bool stint_wire_next (stint_message_t *self, stint_item_t *item);
+
+//  Returns the rule that an element of the list breaks, for a message whose list is unread.
+const char *stint_wire_list_fault (stint_message_t message);
 
 //  Reads the next group name of a READY. Returns false at the end or for a malformed name.
 bool stint_wire_next_group (stint_message_t *self, stint_bytes_t *group);

@@ -78,7 +78,8 @@
     NUMBER (k, cursor,                                                                     \
             "cursor: all outcomes of the batch up to this one have been collected. In "    \
             "READY: the number of elements in the READYs before this one. In PUSH: the "   \
-            "number of tasks that the batch must have before this push")                   \
+            "number of tasks that the batch must have before this push. In a selection "   \
+            "and its answer: only tasks up to this number")                                \
     NUMBER (a, after, "only tasks above this number. In PUSH: the task that is moved")     \
     NUMBER (d, delay, "milliseconds to wait before trying again")                          \
     NUMBER (u, heartbeat, "milliseconds between heartbeats")                               \
@@ -97,7 +98,7 @@
         "tasks to look at. In the BYE of a standby: 1 when it is ready. In the greeting "  \
         "of the broker: 1 when it offers direct "                                          \
         "connections. Otherwise a state of a task; 9 to select dead tasks by `m`; in "     \
-        "QUERY 10 to select retrying ones")                                                \
+        "QUERY and CANCEL 10 to select retrying ones")                                     \
     NUMBER (l, bytes,                                                                      \
             "maximum payload bytes that a worker holds. From the broker: minimum size of " \
             "a payload in shared memory")                                                  \
@@ -107,11 +108,11 @@
     NUMBER (                                                                               \
         j, again,                                                                          \
         "number of ended tasks of the batch that RETRY has reactivated; missing when 0")   \
-    TEXT (o, operation, "operation, or kind of query")                                     \
+    TEXT (o, operation, "operation, or kind of query. In ERROR and FULL: the cause")       \
     TEXT (e, error, "error code")                                                          \
     TEXT (m, text,                                                                         \
           "human-readable text. In QUERY, RETRY and DROP: a failure reason. In GROUP: a "  \
-          "reason or a description")                                                       \
+          "reason or a description. With `g` in a request for one outcome: a unique key")  \
     LIST (t, list, "the list")                                                             \
     LIST (h, groups, "names of the groups that a worker serves, 1 to 16")                  \
     MAP (f, fields, "settings of a group, offers of a worker, or the answer to a query")   \

@@ -37,6 +37,13 @@
     TABLE (api_parameters_manual)                                                          \
     TABLE (broker_options_manual)                                                          \
     TABLE (broker_settings_manual)                                                         \
+    TABLE (capabilities_protocol)                                                          \
+    TABLE (causes_c)                                                                       \
+    TABLE (causes_node)                                                                    \
+    TABLE (causes_protocol)                                                                \
+    TABLE (causes_python)                                                                  \
+    TABLE (causes_types)                                                                   \
+    TABLE (changes_protocol)                                                               \
     TABLE (commands_manual)                                                                \
     TABLE (common_options_manual)                                                          \
     TABLE (door_options_manual)                                                            \
@@ -55,6 +62,8 @@
     TABLE (json_manual)                                                                    \
     TABLE (limits_protocol)                                                                \
     TABLE (metrics_manual)                                                                 \
+    TABLE (old_texts_node)                                                                 \
+    TABLE (old_texts_python)                                                               \
     TABLE (record_encodings)                                                               \
     TABLE (record_kinds)                                                                   \
     TABLE (record_versions)                                                                \

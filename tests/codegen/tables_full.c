@@ -1,13 +1,14 @@
 //  tables_full: the advice for full tables, in the manual and for Python and Node
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "common/proto/stint_error.h"
 #include "common/proto/stint_full.h"
 #include "tests/codegen/tables.h"
 #include "tests/codegen/tables_markdown.h"
 
 #include <string.h>
 
-#define PART_MAX 88  //  Most characters of a string in one line of a package
+#define PART_MAX 86  //  Most characters of a string in one line of a package
 
 void
 table_full_manual (FILE *out)
@@ -37,49 +38,39 @@ s_put_string (FILE *out, const char *text, const char *plus)
         int size = PART_MAX;
         while (text [size - 1] != ' ')
             size--;
-        fprintf (out, "\"%.*s\"%s\n     ", size, text, plus);
+        fprintf (out, "\"%.*s\"%s\n        ", size, text, plus);
         text += size;
     }
     fprintf (out, "\"%s\"", text);
 }
 
-static void
-s_put_pair (FILE *out, const char *refusal, stint_full_t table, const char *plus)
-{
-    stint_words_t advice = {.size = 0};
-    if (!refusal)
-        return;
-    stint_full_advise (&advice, table, "; ");
-    fputs ("    [", out);
-    s_put_string (out, refusal, plus);
-    fputs (",\n     ", out);
-    s_put_string (out, advice.text, plus);
-    fputs ("],\n", out);
-}
-
-//  Prints the elements of a list: each refusal with its advice.
+//  Prints the entries of a map from the causes to their advice.
 
 static void
 s_put_pairs (FILE *out, const char *plus)
 {
     for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
-        s_put_pair (out, stint_full_row (table)->text, table, plus);
-        s_put_pair (out, stint_full_row (table)->early, table, plus);
+        stint_words_t advice = {.size = 0};
+        stint_full_advise (&advice, table, "; ");
+        fprintf (out, "    \"%s\":\n        ",
+                 stint_error_name (stint_full_row (table)->cause));
+        s_put_string (out, advice.text, plus);
+        fputs (",\n", out);
     }
 }
 
 void
 table_full_python (FILE *out)
 {
-    fputs ("ADVICE = [\n", out);
+    fputs ("ADVICE = {\n", out);
     s_put_pairs (out, "");
-    fputs ("]\n", out);
+    fputs ("}\n", out);
 }
 
 void
 table_full_node (FILE *out)
 {
-    fputs ("const ADVICE = [\n", out);
+    fputs ("const ADVICE = {\n", out);
     s_put_pairs (out, " +");
-    fputs ("];\n", out);
+    fputs ("};\n", out);
 }

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "common/net/stint_peer.h"
+#include "common/proto/stint_changes.h"
 #include "common/proto/stint_portion.h"
 #include "common/proto/stint_task_options.h"
 #include "common/proto/stint_wire.h"
@@ -71,6 +72,26 @@ s_put_states (FILE *out, const char *between)
                  stint_state_name (state));
 }
 
+#define CHANGE_COMMAND(name, ...) STP_##name,
+
+//  Prints the entries of a map from commands to the default state of their selections. The
+//  texts stand around the name of a command.
+
+static void
+s_put_usual (FILE *out, const char *before, const char *behind)
+{
+    static const stp_command_t commands [] = {STINT_CHANGES (CHANGE_COMMAND)};
+    const char *between = "";
+    for (size_t at = 0; at < sizeof commands / sizeof *commands; at++) {
+        stint_state_t state = stint_change_usual (commands [at]);
+        if (!state)
+            continue;
+        fprintf (out, "%s%s%s%s: \"%s\"", between, before, stint_wire_name (commands [at]),
+                 behind, stint_state_name (state));
+        between = ", ";
+    }
+}
+
 void
 table_wire_python (FILE *out)
 {
@@ -80,6 +101,10 @@ table_wire_python (FILE *out)
              STINT_AFTER_MAX);
     fputs ("REPLACED_BY = b\"" STINT_REPLACED_BY "\"  # begins a replaced task's result\n",
            out);
+    fprintf (out, "RETRYING = %d  # in place of a state of a selection\nUSUAL = {",
+             STINT_RETRYING);
+    s_put_usual (out, "", "");
+    fputs ("}  # default state of a selection\n", out);
     s_put_timers (out, "", "  # ");
 }
 
@@ -116,6 +141,12 @@ table_wire_node (FILE *out)
     fputs ("export const REPLACED_BY = \"" STINT_REPLACED_BY
            "\"; //  Begins a replaced task's result\n",
            out);
+    fprintf (out,
+             "export const RETRYING = %d; //  In place of a state of a selection\nexport "
+             "const USUAL = { ",
+             STINT_RETRYING);
+    s_put_usual (out, "[", "]");
+    fputs (" }; //  Default state in other clients\n", out);
     s_put_timers (out, "export const ", "; //  ");
 }
 

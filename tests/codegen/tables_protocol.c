@@ -3,6 +3,8 @@
 
 #include "broker/core/journal/record_settings.h"
 #include "broker/core/state/state.h"
+#include "common/proto/stint_capability.h"
+#include "common/proto/stint_changes.h"
 #include "common/proto/stint_error.h"
 #include "common/proto/stint_wire.h"
 #include "tests/codegen/tables.h"
@@ -57,6 +59,43 @@ void
 table_refusals_protocol (FILE *out)
 {
     fputs ("| code | meaning |\n|---|---|\n" STINT_REFUSALS (PRINT_REFUSAL), out);
+}
+
+//  ---------------------------------------------------------------------------------
+//  Capabilities and selections
+
+#define PRINT_CAPABILITY(constant, name, version, meaning) "| `" name "` | " meaning " |\n"
+
+void
+table_capabilities_protocol (FILE *out)
+{
+    fputs ("| capability | meaning |\n|---|---|\n" STINT_CAPABILITIES (PRINT_CAPABILITY),
+           out);
+}
+
+static void
+s_change (FILE *out, stp_command_t command)
+{
+    const char *between = "";
+    fprintf (out, "| %s | ", stint_wire_name (command));
+    for (unsigned state = 1; state <= STINT_RETRYING; state++) {
+        if (!stint_change_is_possible (command, state))
+            continue;
+        fprintf (out, "%s%s", between, stint_change_state_name (state));
+        between = ", ";
+    }
+    stint_state_t usual = stint_change_usual (command);
+    fprintf (out, " | %s |\n", usual ? stint_state_name (usual) : "all of these");
+}
+
+#define PRINT_CHANGE(name, ...) s_change (out, STP_##name);
+
+void
+table_changes_protocol (FILE *out)
+{
+    fputs ("| change | possible states | default of a group's selection |\n|---|---|---|\n",
+           out);
+    STINT_CHANGES (PRINT_CHANGE)
 }
 
 //  ---------------------------------------------------------------------------------

@@ -4,6 +4,7 @@
 #include "tests/support/core_post.h"
 
 #include "broker/net/outbox.h"
+#include "client/library/stint_client_compat.h"
 #include "common/proto/stint_error.h"
 
 #include <assert.h>
@@ -138,6 +139,33 @@ s_code (const reply_t *reply)
     return reply->code;
 }
 
+#define TEXT_ROW(cause, code, words) {STINT_ERROR_##cause, code, words},
+
+//  Checks that a refusal has a cause, and the words by which released clients recognize it.
+
+static void
+s_check_cause (core_post_t *self, const reply_t *reply)
+{
+    static const struct {
+        unsigned cause;
+        const char *code;
+        const char *words;
+    } rows [] = {STINT_COMPAT_TEXTS (TEXT_ROW)};
+    const char *code = reply->command == STP_FULL ? "full" : reply->code;
+    bool sought = false, found = false;
+    for (size_t at = 0; at < sizeof rows / sizeof *rows; at++) {
+        bool applies =
+            rows [at].cause == reply->state && strcmp (rows [at].code, code) == 0;
+        sought |= applies;
+        found |= applies && strstr (reply->text, rows [at].words);
+    }
+    if (reply->state == STINT_ERROR_NONE)
+        self->with.wrong (self->with.argument, "a refusal has no cause");
+    if (sought && !found)
+        self->with.wrong (self->with.argument,
+                          "a refusal lacks words that released clients need");
+}
+
 static void
 s_expect (core_post_t *self, const reply_t *reply, uint64_t gate, const void *note)
 {
@@ -153,8 +181,10 @@ s_expect (core_post_t *self, const reply_t *reply, uint64_t gate, const void *no
             s_sum (stint_bytes_of (core_group_name (self->with.core, reply->group)));
     else if (reply->command == STP_ERROR)
         awaited.name = s_sum (stint_bytes_of (s_code (reply)));
-    if (reply->command == STP_ERROR || reply->command == STP_FULL)
+    if (reply->command == STP_ERROR || reply->command == STP_FULL) {
+        s_check_cause (self, reply);
         bytes = stint_bytes_of (reply->text);
+    }
     else if (reply->command == STP_STATE)
         bytes = reply->fields;
     else if ((reply->command == STP_TASK || reply->command == STP_OUTCOME)
@@ -223,7 +253,8 @@ s_is_accepted (const reply_t *reply, const stint_message_t *message)
                && message->again == reply->number;
     if (reply->id || reply->state)
         return message->id == reply->id && message->count == reply->count
-               && message->state == (reply->state > EFFECTS_ALL);
+               && message->state == (reply->state > EFFECTS_ALL)
+               && message->cursor == reply->bound;
     return reply->durable ? message->count == reply->count && message->heartbeat == 0
                           : message->heartbeat == reply->delay_ms;
 }

@@ -24,7 +24,7 @@ core_on_worker (core_t *core, int64_t now, stint_message_t *message, effects_t *
     uint64_t found = 0;
     uint32_t told = 0;
     if (!word_is (message->operation, "drain")) {
-        effects_refuse (out, "invalid", "o is \"drain\"");
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION, "o is \"drain\"");
         return;
     }
     for (uint32_t slot = core->sessions.heard.head; slot;
@@ -38,7 +38,8 @@ core_on_worker (core_t *core, int64_t now, stint_message_t *message, effects_t *
         }
     }
     if (found == 0)
-        effects_refuse (out, "unknown", "no worker of this name or number is connected");
+        effects_refuse (out, STINT_ERROR_NO_WORKER,
+                        "no worker of this name or number is connected");
     else
         effects_accept (out)->count = found;
 }
@@ -50,11 +51,15 @@ core_on_cluster (core_t *core, int64_t now, stint_message_t *message, effects_t 
     stint_bytes_t operation = message->operation;
     bool known = word_is (operation, "handover") || word_is (operation, "add")
                  || word_is (operation, "remove");
-    const char *fault = !known        ? "o is \"handover\", \"add\" or \"remove\""
-                        : !core->veto ? "this broker does not belong to a cluster"
-                                      : core->veto (core->veto_argument, message);
+    if (!known) {
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
+                        "o is \"handover\", \"add\" or \"remove\"");
+        return;
+    }
+    const char *fault = core->veto ? core->veto (core->veto_argument, message)
+                                   : "this broker does not belong to a cluster";
     if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
     else
         effects_accept (out);
 }
@@ -69,7 +74,7 @@ core_on_backup (core_t *core, int64_t now, stint_message_t *message, effects_t *
     if (life->copy)
         fault = life->copy (life->argument, now, message, &core->state);
     if (fault) {
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
         return;
     }
     effects_answer (out, STP_STATE)->fields = stint_writer_bytes (&core->state);

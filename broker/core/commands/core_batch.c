@@ -12,6 +12,7 @@
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/undecided.h"
+#include "broker/core/policy/unique_key.h"
 #include "broker/core/state/batch.h"
 #include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
@@ -92,19 +93,20 @@ s_take_wish (s_wishes_t *wishes, stint_bytes_t name, stint_reader_t *reader)
     return true;
 }
 
+static const char s_unknown [] =
+    "f of a batch has keep, max_failures, labels, by and reason, and nothing else";
+
 static const char *
 s_read_wishes (const stint_message_t *message, s_wishes_t *wishes)
 {
-    const char *fault = s_read_operation (message->operation, wishes);
-    if (fault || message->fields.size == 0)
-        return fault;
+    if (message->fields.size == 0)
+        return NULL;
     stint_reader_t reader = stint_reader_of (message->fields);
     uint32_t pairs = stint_read_map (&reader);
     for (uint32_t pair = 0; pair < pairs && !reader.bad; pair++) {
         stint_bytes_t name = stint_read_bytes (&reader);
         if (!s_take_wish (wishes, name, &reader))
-            return "f of a batch has keep, max_failures, labels, by and reason, and "
-                   "nothing else";
+            return s_unknown;
     }
     if ((wishes->by.size > 0 || wishes->reason.size > 0) && !(wishes->set & BATCH_PAUSED))
         return "by and reason of a batch have an effect only with a pause";
@@ -203,18 +205,25 @@ void
 core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
     s_wishes_t wishes = {.set = 0};
-    const char *fault = s_read_wishes (message, &wishes);
+    const char *unknown = s_read_operation (message->operation, &wishes);
+    const char *fault = unknown ? unknown : s_read_wishes (message, &wishes);
     if (fault) {
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out,
+                        unknown              ? STINT_ERROR_UNKNOWN_OPERATION
+                        : fault == s_unknown ? STINT_ERROR_UNKNOWN_OPTION
+                                             : STINT_ERROR_INVALID_VALUE,
+                        fault);
         return;
     }
     wishes.by = permission_who (out->asker, wishes.by);
     uint32_t group = groups_find (&core->groups, message->group);
     uint32_t slot = group ? batches_find_name (&core->batches, group, message->name) : 0;
-    const char *full = slot ? NULL : quota_left_full_batch (core, out->asker);
+    refusal_t full =
+        slot ? REFUSAL_NONE
+             : refusal_if (STINT_ERROR_QUOTA, quota_left_full_batch (core, out->asker));
     if (!slot && !memory_budget_has (core, MEMORY_FOR_REST))
-        full = stint_full_text (STINT_FULL_MEMORY);
-    if (full) {
+        full = refusal_of_table (STINT_FULL_MEMORY);
+    if (full.cause) {
         effects_full (out, full);
         return;
     }
@@ -227,8 +236,8 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     if (!slot) {
         bool groups = !groups_find (&core->groups, message->group)
                       && core->groups.groups.count >= core->limits.groups;
-        effects_full (out, groups ? stint_full_text (STINT_FULL_GROUPS)
-                                  : stint_full_text (STINT_FULL_BATCHES));
+        effects_full (out,
+                      refusal_of_table (groups ? STINT_FULL_GROUPS : STINT_FULL_BATCHES));
         return;
     }
     s_fulfil (core, now, slot, &wishes);
@@ -264,7 +273,7 @@ s_collect_batch (core_t *core, int64_t now, uint32_t session,
     uint32_t slot = batches_find (&core->batches, message->batch);
     if (!slot || outdated) {
         //  A client from before may have outcomes that the backup does not have
-        effects_refuse (out, "unknown",
+        effects_refuse (out, slot ? STINT_ERROR_RESTORED : STINT_ERROR_NO_BATCH,
                         slot ? "the broker was restored from a backup: open the batch again"
                              : "no such batch");
         return;
@@ -273,7 +282,7 @@ s_collect_batch (core_t *core, int64_t now, uint32_t session,
     if (message->count < 1 || message->count > CORE_WINDOW_MAX
         || message->cursor > batch_places (batch)) {
         effects_refuse (
-            out, "invalid",
+            out, STINT_ERROR_INVALID_VALUE,
             "the window is not from 1 to 65536, or the cursor is ahead of the batch");
         return;
     }
@@ -389,7 +398,23 @@ s_read_many (core_t *core, const stint_message_t *message, bool payloads, effect
     if (choice.group || choice.batch)
         s_read_chosen (core, message, &choice, out);
     else
-        effects_refuse (out, "unknown", payloads ? "no such group" : "no such batch");
+        effects_refuse (out, payloads ? STINT_ERROR_NO_GROUP : STINT_ERROR_NO_BATCH,
+                        payloads ? "no such group" : "no such batch");
+}
+
+//  Returns the slot of the task that a request for an outcome names, or 0. With a key in
+//  `m`, that is the key's present task, if the task `i` was replaced or is gone.
+
+static uint32_t
+s_find_task (const core_t *core, const right_t *asker, const stint_message_t *message)
+{
+    uint32_t slot = tasks_find (&core->tasks, message->id);
+    if (message->text.size == 0 || message->group.size == 0)
+        return slot;
+    if (slot)
+        return unique_key_successor (core, asker, slot);
+    uint32_t group = groups_find (&core->groups, message->group);
+    return tasks_find (&core->tasks, unique_key_task (core, asker, group, message->text));
 }
 
 bool
@@ -403,16 +428,34 @@ core_on_read (core_t *core, const stint_message_t *message, effects_t *out)
     bool payload = word_is (message->operation, "payload");
     if (!payload && !word_is (message->operation, "result"))
         return false;
-    uint32_t slot = tasks_find (&core->tasks, message->id);
+    uint32_t slot = s_find_task (core, out->asker, message);
     const task_t *task = row_task (core, slot);
     if (!slot) {
-        effects_refuse (out, "unknown", "no such task");
+        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
         return true;
     }
     reply_t *reply = effects_answer (out, STP_OUTCOME);
     s_outcome (task, reply);
     reply->place = payload ? task_input (core, task) : task->result;
     return true;
+}
+
+//  Deletes the wait of a client for one task. `id` is that task, or 0 for any. There is no
+//  answer.
+
+static void
+s_forget_wait (core_t *core, uint32_t session, uint64_t request, uint64_t id)
+{
+    watch_t *pool = core->watches.pool;
+    uint32_t slot = core->watching.head;
+    while (slot
+           && (pool [slot].session != session || pool [slot].request != request
+               || (id && pool [slot].id != id)))
+        slot = pool [slot].node.next;
+    if (!slot)
+        return;
+    watch_list_remove (&core->watching, pool, slot);
+    watch_pool_remove (&core->watches, slot);
 }
 
 //  Makes a client wait for the end of one task. When the task has already ended, answers at
@@ -422,9 +465,9 @@ static void
 s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
                 effects_t *out)
 {
-    uint32_t slot = tasks_find (&core->tasks, message->id);
+    uint32_t slot = s_find_task (core, out->asker, message);
     if (!slot) {
-        effects_refuse (out, "unknown",
+        effects_refuse (out, STINT_ERROR_NO_TASK,
                         "no such task; its result may have been collected or be too old");
         return;
     }
@@ -434,8 +477,10 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
         s_outcome (task, reply);
         return;
     }
+    if (task->watched)  //  Clients repeat the request while they wait
+        s_forget_wait (core, session, message->request, task->id);
     if (core->watches.count == core->watches.capacity) {
-        effects_full (out, stint_full_text (STINT_FULL_WATCHES));
+        effects_full (out, refusal_of_table (STINT_FULL_WATCHES));
         return;
     }
     uint32_t watch = watch_pool_add (&core->watches);
@@ -443,23 +488,9 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
     pool [watch].id = task->id;
     pool [watch].request = message->request;
     pool [watch].session = session;
+    pool [watch].follows = message->text.size > 0 && message->group.size > 0;
     watch_list_append (&core->watching, pool, watch);
     task->watched = true;
-}
-
-//  Deletes the wait of a client for one task. There is no answer.
-
-static void
-s_forget_wait (core_t *core, uint32_t session, uint64_t request)
-{
-    watch_t *pool = core->watches.pool;
-    uint32_t slot = core->watching.head;
-    while (slot && (pool [slot].session != session || pool [slot].request != request))
-        slot = pool [slot].node.next;
-    if (!slot)
-        return;
-    watch_list_remove (&core->watching, pool, slot);
-    watch_pool_remove (&core->watches, slot);
 }
 
 void
@@ -471,7 +502,7 @@ core_on_collect (core_t *core, int64_t now, stint_message_t *message, bool outda
     if (stint_wire_has (message, 'b'))
         s_collect_batch (core, now, session, message, outdated, out);
     else if (word_is (message->operation, "forget"))
-        s_forget_wait (core, session, message->request);
+        s_forget_wait (core, session, message->request, 0);
     else
         s_collect_task (core, session, message, out);
 }
@@ -538,8 +569,11 @@ core_tell (core_t *core, effects_t *out)
     while (core->told.head && !effects_due (out)) {
         uint32_t slot = core->told.head;
         uint32_t task = tasks_find (&core->tasks, pool [slot].id);
+        if (task && pool [slot].follows)
+            task = unique_key_successor (core, core->rights [pool [slot].session], task);
         if (task && !task_ended (row_task (core, task)->state)) {
-            //  The task was retried before the client was told, so the end is still to come
+            //  The task was replaced, or retried before the client was told
+            pool [slot].id = row_task (core, task)->id;
             watch_list_remove (&core->told, pool, slot);
             watch_list_append (&core->watching, pool, slot);
             row_task (core, task)->watched = true;
@@ -551,8 +585,8 @@ core_tell (core_t *core, effects_t *out)
             s_outcome (row_task (core, task), reply);
         }
         else
-            effects_error (out, pool [slot].session, pool [slot].request, "unknown",
-                           "the task is gone");
+            effects_error (out, pool [slot].session, pool [slot].request,
+                           STINT_ERROR_NO_TASK, "the task is gone");
         watch_list_remove (&core->told, pool, slot);
         watch_pool_remove (&core->watches, slot);
     }

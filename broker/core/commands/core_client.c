@@ -53,6 +53,7 @@ typedef struct {
     token_t token;
     dependency_t depend;
     step_import_t steps;  //  Steps that the tasks bring from another broker
+    refusal_t fault;      //  Why a task or its dependencies are invalid
 } s_push_t;
 
 static void
@@ -85,22 +86,22 @@ s_too_large (const s_push_t *push)
     return permission_too_large (push->asker, push->message->list_count, push->bytes);
 }
 
-//  Returns null when the disk has room for the push; otherwise the name of the limit that
-//  the push would exceed.
+//  Checks that the disk has room for the push.
 
-static const char *
+static refusal_t
 s_disk_full_of (const s_push_t *push)
 {
     core_t *core = push->core;
     journal_totals_t journal = journal_totals (core->journal);
     if (journal.waiting > core->limits.waiting_max
         || !core_has_ids (core, push->message->list_count))
-        return stint_cause_words (STINT_CAUSE_SLOW_DISK);
+        return REFUSAL (DISK_SLOW, stint_cause_words (STINT_CAUSE_SLOW_DISK));
     if (core->limits.store_max && journal.bytes + push->bytes > core->limits.store_max)
-        return "the store is nearly as large as its store/size_max allows";
+        return REFUSAL (STORE_SIZE,
+                        "the store is nearly as large as its store/size_max allows");
     if (!room_for_producer (core, push->now, push->message->producer))
-        return stint_full_text (STINT_FULL_PRODUCERS);
-    return NULL;
+        return refusal_of_table (STINT_FULL_PRODUCERS);
+    return REFUSAL_NONE;
 }
 
 //  Returns how many reserved keys a push leaves behind, if its sender has a key.
@@ -119,10 +120,31 @@ s_count_reserving (const s_push_t *push)
     return count;
 }
 
-//  Returns null when the group and the broker have room for a push; otherwise the name of
-//  the limit that the push would exceed.
+//  Returns the refusal of a push for which room_for_tasks has found no room.
 
-static const char *
+static refusal_t
+s_refusal_for_room (const s_push_t *push, uint64_t bytes)
+{
+    core_t *core = push->core;
+    const char *limit =
+        room_note_full (core, push->now, push->group, push->message->list_count, bytes);
+    if (strcmp (limit, stint_full_row (STINT_FULL_MEMORY)->setting) == 0)
+        return refusal_of_table (STINT_FULL_MEMORY);
+    if (strcmp (limit, "limits/tasks") == 0)
+        return refusal_of_table (STINT_FULL_TASKS);
+    refusal_t full =
+        strcmp (limit, "max_tasks") == 0
+            ? REFUSAL (MAX_TASKS, "the group holds as many tasks as its max_tasks allows")
+            : REFUSAL (MAX_BYTES, "the group holds as many bytes as its max_bytes allows");
+    if (undecided_next (core, push->group, 0))
+        full.text = "the group is at its max_tasks or max_bytes, and keeps tasks with an "
+                    "undecided at-most-once step: retry or drop them";
+    return full;
+}
+
+//  Checks that the sender's key, the group and the broker have room for a push.
+
+static refusal_t
 s_full_of (const s_push_t *push)
 {
     core_t *core = push->core;
@@ -132,32 +154,20 @@ s_full_of (const s_push_t *push)
     uint32_t keys =
         push->list.keys + ((unique->asks && !unique->holder) || *push->token.text);
     if (!unique_key_has_room (core, keys))
-        return stint_full_text (STINT_FULL_KEYS);
-    const char *full = NULL;
+        return refusal_of_table (STINT_FULL_KEYS);
+    const char *quota = NULL;
     if (!message->after
         || !quota_is_move (core, push->asker, message->after, &push->record))
-        full = permission_full (core, push->asker, message->list_count, bytes);
-    if (!full)
-        full = quota_left_full_push (core, push->asker, push->batch, message->list_count,
-                                     s_count_reserving (push));
-    if (!full)
-        full = s_disk_full_of (push);
-    if (!full)
+        quota = permission_full (core, push->asker, message->list_count, bytes);
+    if (!quota)
+        quota = quota_left_full_push (core, push->asker, push->batch, message->list_count,
+                                      s_count_reserving (push));
+    refusal_t full = quota ? REFUSAL (QUOTA, quota) : s_disk_full_of (push);
+    if (!full.cause)
         full = step_import_full (core, &push->steps);
-    if (full || room_for_tasks (core, push->now, push->group, message, bytes))
+    if (full.cause || room_for_tasks (core, push->now, push->group, message, bytes))
         return full;
-    const char *limit =
-        room_note_full (core, push->now, push->group, message->list_count, bytes);
-    if (strcmp (limit, stint_full_row (STINT_FULL_MEMORY)->setting) == 0)
-        return stint_full_text (STINT_FULL_MEMORY);
-    if (strcmp (limit, "limits/tasks") != 0 && undecided_next (core, push->group, 0))
-        return "the group is at its max_tasks or max_bytes, and keeps tasks with an "
-               "undecided at-most-once step: retry or drop them";
-    if (strcmp (limit, "max_tasks") == 0)
-        return "the group holds as many tasks as its max_tasks allows";
-    if (strcmp (limit, "max_bytes") == 0)
-        return "the group holds as many bytes as its max_bytes allows";
-    return stint_full_text (STINT_FULL_TASKS);
+    return s_refusal_for_room (push, bytes);
 }
 
 //  Answers a push whose sequence number is not the next one. Returns false, without an
@@ -180,10 +190,11 @@ s_out_of_order (core_t *core, const stint_message_t *message, effects_t *out)
         reply->state = push->count > 0 ? 0 : EFFECTS_FOUND;
     }
     else if (!slot)
-        effects_refuse (out, "unknown",
+        effects_refuse (out, STINT_ERROR_NO_PRODUCER,
                         "no such producer: it was silent too long; begin a new one with 1");
     else
-        effects_refuse (out, "sequence", "this push is not the next one of its producer")
+        effects_refuse (out, STINT_ERROR_OUT_OF_SEQUENCE,
+                        "this push is not the next one of its producer")
             ->sequence = next;
     return true;
 }
@@ -214,37 +225,34 @@ s_read_terms (s_push_t *push)
     return fault ? fault : terms_check (terms, 0);
 }
 
-//  Returns an error message when the push is invalid, so that it would also be refused
-//  later; otherwise null. Sets the error code of the refusal.
+//  Checks what would also rule out the push later.
 
-static const char *
-s_fault_of (s_push_t *push, const char **code)
+static refusal_t
+s_fault_of (s_push_t *push)
 {
     const core_t *core = push->core;
     const stint_message_t *message = push->message;
     const batch_t *batch = row_batch (core, push->batch);
-    *code = "unknown";
     if (message->batch && !push->batch)
-        return "no such batch";
-    *code = "moved";
+        return REFUSAL (NO_BATCH, "no such batch");
     if (stint_wire_has (message, 'k') && message->cursor != batch->pushed)
-        return "the number of tasks in the batch has changed: another client pushes to it";
-    *code = "aborted";
+        return REFUSAL (
+            BATCH_MOVED,
+            "the number of tasks in the batch has changed: another client pushes to it");
     if (batch_aborted (batch))
-        return "more tasks of the batch are dead than its max_failures allows: it accepts "
-               "no more";
-    *code = "sealed";
+        return REFUSAL (BATCH_ABORTED, "more tasks of the batch are dead than its "
+                                       "max_failures allows: it accepts no more");
     if (batch->flags & BATCH_SEALED)
-        return "the batch is sealed: it accepts no more tasks";
-    *code = "invalid";
+        return REFUSAL (BATCH_SEALED, "the batch is sealed: it accepts no more tasks");
     const char *fault = s_read_terms (push);
-    if (!fault)
-        fault = s_too_large (push);
+    if (fault)
+        return (refusal_t){terms_cause (fault), fault};
+    fault = s_too_large (push);
     if (fault || !row_group (core, push->group)->settings.draining
         || children_of_group (core, push->batch, push->group))
-        return fault;
-    *code = "draining";
-    return "the group drains: it accepts no tasks until it is resumed";
+        return refusal_if (STINT_ERROR_PUSH_TOO_LARGE, fault);
+    return REFUSAL (GROUP_DRAINING,
+                    "the group drains: it accepts no tasks until it is resumed");
 }
 
 //  Refuses a push with an invalid task, or with dependencies that are not allowed.
@@ -252,53 +260,54 @@ s_fault_of (s_push_t *push, const char **code)
 static void
 s_refuse (const s_push_t *push, effects_t *out)
 {
-    const char *fault = push->record.fault;
-    if (push->depend.full) {
+    refusal_t fault = push->fault;
+    if (fault.cause == STINT_ERROR_FULL_DEPENDENCIES) {
         effects_full (out, fault);
         return;
     }
-    reply_t *reply =
-        fault ? effects_refuse (out, "invalid", fault)
-              : effects_refuse (out, "malformed",
-                                "the tasks of the push are not as PROTOCOL.md says");
+    reply_t *reply = effects_refuse (out, fault.cause, fault.text);
     reply->id = push->depend.named;
     reply->brief = push->record.terms.meta;
 }
 
-//  Reads the tasks of a push. Returns false when a task of the push is invalid; the record
-//  then has the error message.
+//  Reads and checks the tasks of a push.
 
-static bool
+static refusal_t
 s_read_tasks (s_push_t *push)
 {
     core_t *core = push->core;
     bool apart = push->bytes > journal_whole (core->journal);
     if (!apart && !push->message->after && !key_limits_exist (core, push->group)
         && record_copy_tasks (&push->record, push->message))
-        return true;
+        return REFUSAL_NONE;
     if (!core->parsed)
         core->parsed = stint_reserve (STINT_LIST_MAX, sizeof (record_task_t));
-    bool valid = record_parse_tasks (&push->record, push->message, core->parsed);
-    if (valid && push->record.terms.meta)
-        push->record.fault = core_refuse_meta (core);
-    if (valid && push->record.terms.meta && !push->record.fault)
-        push->record.fault =
-            origin_stamp (core, push->asker, push->message, &push->record, &push->bytes);
-    if (valid && !push->record.fault)
-        push->record.fault = step_import_check (core, &push->record, &push->steps);
-    return valid && !push->record.fault;
+    record_pushed_t *record = &push->record;
+    if (!record_parse_tasks (record, push->message, core->parsed))
+        return record->fault ? (refusal_t){terms_cause (record->fault), record->fault}
+                             : REFUSAL (MALFORMED, stint_wire_list_fault (*push->message));
+    const char *fault = record->terms.meta ? core_refuse_meta (core) : NULL;
+    if (fault)
+        return REFUSAL (OLD_CLUSTER, fault);
+    if (record->terms.meta)
+        fault = origin_stamp (core, push->asker, push->message, record, &push->bytes);
+    return fault ? REFUSAL (INVALID_VALUE, fault)
+                 : step_import_check (core, record, &push->steps);
 }
 
-//  Returns an error message when a push has dependencies that are not allowed; otherwise
-//  null.
+//  Checks and resolves the dependencies of a push. Returns false when they are not allowed.
 
-static const char *
-s_place_fault (s_push_t *push)
+static bool
+s_place (s_push_t *push)
 {
     record_pushed_t *record = &push->record;
-    if (children_wait_for_parent (push->core, push->batch, push->group, record))
-        return "a child with the order of a task that waits for it would never run";
-    return dependency_resolve (&push->depend, record, &push->core->packed);
+    const char *fault =
+        children_wait_for_parent (push->core, push->batch, push->group, record)
+            ? "a child with the order of a task that waits for it would never run"
+            : dependency_resolve (&push->depend, record, &push->core->packed);
+    push->fault = refusal_if (
+        push->depend.limit ? push->depend.limit : STINT_ERROR_DEPENDENCY, fault);
+    return !fault;
 }
 
 //  Records the tasks of a push. A task that the push replaces is cancelled only after all
@@ -309,8 +318,7 @@ s_write (s_push_t *push, effects_t *out)
 {
     core_t *core = push->core;
     record_pushed_t *record = &push->record;
-    record->fault = s_place_fault (push);
-    if (record->fault)
+    if (!s_place (push))
         return false;
     bool whole = push->bytes > journal_whole (core->journal);
     if (whole || record->terms.meta)
@@ -321,8 +329,7 @@ s_write (s_push_t *push, effects_t *out)
                             size + push->message->terms.size + push->steps.journal_bytes,
                             out);
         //  Check again: the new task may depend on the one that has just been cancelled
-        record->fault = dependency_resolve (&push->depend, record, &core->packed);
-        if (record->fault)
+        if (!s_place (push))
             return false;
     }
     if (*push->token.text || push->message->after)
@@ -393,15 +400,14 @@ s_make_group (s_push_t *push, effects_t *out)
 {
     core_t *core = push->core;
     const batch_t *batch = row_batch (core, push->batch);
-    push->record.fault = s_place_fault (push);
-    if (push->record.fault) {
+    if (!s_place (push)) {
         s_refuse (push, out);
         return false;
     }
     if (room_for_group (core, push->now, batch->group))
         push->group = core_group (core, push->message->group);
     if (!push->group)
-        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
+        effects_full (out, refusal_of_table (STINT_FULL_GROUPS));
     return push->group != 0;
 }
 
@@ -412,12 +418,12 @@ static bool
 s_admit (core_t *core, const stint_message_t *message, effects_t *out)
 {
     if (message->producer == 0 || message->sequence == 0 || message->list_count == 0) {
-        effects_refuse (out, "malformed",
+        effects_refuse (out, STINT_ERROR_MALFORMED,
                         "a push needs a producer, a sequence number from 1, and tasks");
         return false;
     }
     if (core->draining) {
-        effects_refuse (out, "stopping", "the broker is stopping");
+        effects_refuse (out, STINT_ERROR_STOPPING, "the broker is stopping");
         return false;
     }
     if (s_out_of_order (core, message, out))
@@ -425,7 +431,8 @@ s_admit (core_t *core, const stint_message_t *message, effects_t *out)
     if (core_refuse_stale (core, message, out))
         return false;
     if (disk_is_stalled (core)) {
-        effects_full (out, stint_cause_words (STINT_CAUSE_DISK_STALLED));
+        effects_full (out,
+                      REFUSAL (DISK_STALLED, stint_cause_words (STINT_CAUSE_DISK_STALLED)));
         return false;
     }
     return !origin_refuse (core, message, out);
@@ -441,14 +448,15 @@ s_refuse_token (s_push_t *push, effects_t *out)
     const char *old = *push->token.text ? core_refuse_token (push->core) : NULL;
     uint64_t first = token_find (push->core, push->now, push->group, &push->token);
     if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
     else if (first) {
-        reply_t *reply = effects_refuse (out, "taken", "an earlier push has this token");
+        reply_t *reply =
+            effects_refuse (out, STINT_ERROR_TOKEN_TAKEN, "an earlier push has this token");
         reply->id = first;
         reply->durable = true;
     }
     else if (old)
-        effects_full (out, old)->brief = true;
+        effects_full (out, REFUSAL (OLD_CLUSTER, old))->brief = true;
     return fault || first || old;
 }
 
@@ -460,13 +468,13 @@ s_answer_unique (s_push_t *push, effects_t *out)
     core_t *core = push->core;
     bool asks = push->unique.asks || push->list.keys > 0;
     if (asks && (*push->token.text || push->message->after)) {
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
                         "a push with a token or an original has no unique key");
         return true;
     }
     const char *old = push->unique.then == TERMS_FOLLOW ? core_refuse_follow (core) : NULL;
     if (old) {
-        effects_refuse (out, "invalid", old)->brief = true;
+        effects_refuse (out, STINT_ERROR_OLD_CLUSTER, old)->brief = true;
         return true;
     }
     if (unique_list_taken (&push->list)) {
@@ -499,13 +507,13 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     push.batch = batches_find (&core->batches, message->batch);
     if (s_refuse_token (&push, out))
         return;
-    const char *code;
-    const char *fault = s_fault_of (&push, &code);
-    if (fault) {
-        effects_refuse (out, code, fault);
+    refusal_t fault = s_fault_of (&push);
+    if (fault.cause) {
+        effects_refuse (out, fault.cause, fault.text);
         return;
     }
-    bool valid = s_read_tasks (&push);
+    push.fault = s_read_tasks (&push);
+    bool valid = !push.fault.cause;
     if (valid && core_refuse_record (core, &push.record.head, out))
         return;
     push.unique =
@@ -516,12 +524,12 @@ core_on_push (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
         return;
     if (key_limits_refuse (core, push.group, message, &push.record, push.unique.task,
                            out)) {
-        if (push.group && disk_lacks (core, push.bytes))
+        if (push.group && disk_lacks (core, push.bytes).cause)
             row_group (core, push.group)->full = (group_full_t){now, "disk"};
         return;
     }
-    const char *full = s_full_of (&push);
-    if (full) {
+    refusal_t full = s_full_of (&push);
+    if (full.cause) {
         effects_full (out, full);
         return;
     }
@@ -548,11 +556,13 @@ s_query_description (core_t *core, const stint_message_t *message, effects_t *ou
     word_copy (name, sizeof name, task_bytes (core, group->dead_name));
     stint_bytes_t text = task_bytes (core, group->description);
     if (!slot) {
-        effects_refuse (out, "unknown", "no such group");
+        effects_refuse (out, STINT_ERROR_NO_GROUP, "no such group");
         return;
     }
     if (text.size != group->description.size || strlen (name) != group->dead_name.size) {
-        effects_full (out, "the broker cannot read the description from its store now");
+        effects_full (
+            out, REFUSAL (STORE_UNREADABLE,
+                          "the broker cannot read the description from its store now"));
         return;
     }
     core->state.size = 0;
@@ -591,10 +601,15 @@ core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     if (core_on_read (core, message, out) || core_on_peek (core, message, out))
         return;
     const char *code = query_answer (core, out->asker, now, message);
+    bool no_group = message->group.size > 0 && !groups_find (&core->groups, message->group);
+    if (code && code [0] != 'u') {
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
+                        "there is no query of that name");
+        return;
+    }
     if (code) {
-        effects_refuse (out, code,
-                        code [0] == 'u' ? "no such task or group"
-                                        : "there is no query of that name");
+        effects_refuse (out, no_group ? STINT_ERROR_NO_GROUP : STINT_ERROR_NO_TASK,
+                        "no such task or group");
         return;
     }
     reply_t *reply = effects_answer (out, STP_STATE);

@@ -42,14 +42,14 @@ s_say_range (stint_words_t *words, size_t index)
 
 //  Reads the settings of a group from a message. Settings that the message lacks keep their
 //  present values. Notes whether the message pauses, drains or resumes the group. Returns
-//  false, and says why in `words`, if a setting is not valid.
+//  a cause, and says why in `words`, if a setting is not valid.
 
-static bool
+static stint_error_cause_t
 s_read_settings (const stint_message_t *message, record_settings_t *settings, bool *stops,
                  stint_words_t *words)
 {
     if (message->fields.size == 0)
-        return true;
+        return STINT_ERROR_NONE;
     stint_reader_t reader = stint_reader_of (message->fields);
     uint32_t pairs = stint_read_map (&reader);
     for (uint32_t pair = 0; pair < pairs; pair++) {
@@ -59,12 +59,13 @@ s_read_settings (const stint_message_t *message, record_settings_t *settings, bo
         if (reader.bad || index == RECORD_SETTINGS
             || value > record_setting_table [index].most) {
             s_say_range (words, reader.bad ? RECORD_SETTINGS : index);
-            return false;
+            return index == RECORD_SETTINGS ? STINT_ERROR_UNKNOWN_OPTION
+                                            : STINT_ERROR_INVALID_VALUE;
         }
         settings->list [index] = value;
         *stops |= group_note_setting (index);
     }
-    return true;
+    return STINT_ERROR_NONE;
 }
 
 //  Records who pauses or drains the group and why. A repeated request without a user and a
@@ -96,13 +97,16 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         groups_describe (&core->groups, found, &record);
     else
         record.group = groups_next (&core->groups);
-    if (!s_read_settings (message, &record.settings, &stops, &core->words)
-        || core_refuse_settings (core, &record.settings))
-        effects_refuse (out, "invalid", core->words.text)->brief = true;
+    stint_error_cause_t cause =
+        s_read_settings (message, &record.settings, &stops, &core->words);
+    if (!cause && core_refuse_settings (core, &record.settings))
+        cause = STINT_ERROR_OLD_CLUSTER;
+    if (cause)
+        effects_refuse (out, cause, core->words.text)->brief = true;
     else if (!group_note_valid (message->text) || !group_note_valid (message->name))
-        effects_refuse (out, "invalid", GROUP_NOTE_LIMITS);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, GROUP_NOTE_LIMITS);
     else if (!record.group)
-        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
+        effects_full (out, refusal_of_table (STINT_FULL_GROUPS));
     else {
         if (stops)
             s_note (core, out->asker, now, message, found, &record);
@@ -144,13 +148,13 @@ s_refuse_description (const core_t *core, const stint_message_t *message, effect
     if (message->text.size > STINT_DESCRIPTION_MAX
         || (message->name.size > 0 && !stint_wire_name_valid (message->name)))
         effects_refuse (
-            out, "invalid",
+            out, STINT_ERROR_INVALID_VALUE,
             "a description has at most 65536 bytes, and n is the name of a group");
     else if (group->version != message->most)
-        effects_refuse (out, "stale", OTHER_VERSION);
+        effects_refuse (out, STINT_ERROR_GROUP_VERSION, OTHER_VERSION);
     else if (!s_may_name (core, out->asker, group, message->name))
         effects_refuse (
-            out, "denied",
+            out, STINT_ERROR_NO_RIGHT,
             "the key may neither push to nor manage the group for dead letters");
     else
         return false;
@@ -227,20 +231,20 @@ s_remove_group (core_t *core, const stint_message_t *message, effects_t *out)
     uint32_t slot = groups_find (&core->groups, message->group);
     const group_t *group = row_group (core, slot);
     if (!slot)
-        effects_refuse (out, "unknown", "no such group");
+        effects_refuse (out, STINT_ERROR_NO_GROUP, "no such group");
     else if (stint_wire_has (message, 'v') && message->most != group->version)
-        effects_refuse (out, "stale", OTHER_VERSION);
+        effects_refuse (out, STINT_ERROR_GROUP_VERSION, OTHER_VERSION);
     else if (group_held (group) > 0 || group->subscribers > 0
              || s_batches_hold (core, slot))
         effects_refuse (
-            out, "occupied",
+            out, STINT_ERROR_GROUP_HAS_TASKS,
             "the group or one of its batches holds tasks, tasks of others wait for "
             "such a batch, or workers serve the group");
     else if (timetable_of_group (&core->timetable, slot))
-        effects_refuse (out, "occupied",
+        effects_refuse (out, STINT_ERROR_GROUP_HAS_SCHEDULE,
                         "a schedule pushes to the group: remove that first");
     else if (core->reserved.groups [slot] > 0 && !message->state)
-        effects_refuse (out, "occupied",
+        effects_refuse (out, STINT_ERROR_GROUP_HAS_KEYS,
                         "the group keeps unique keys until their unique_for is over");
     else
         s_remove_empty (core, slot, message->after, out);
@@ -254,7 +258,7 @@ core_refuse_stale (const core_t *core, const stint_message_t *message, effects_t
     uint32_t slot = groups_find (&core->groups, message->group);
     if (slot && row_group (core, slot)->version == message->most)
         return false;
-    effects_refuse (out, "stale", OTHER_VERSION);
+    effects_refuse (out, STINT_ERROR_GROUP_VERSION, OTHER_VERSION);
     return true;
 }
 
@@ -268,7 +272,8 @@ core_on_group (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     else if (word_is (message->operation, "remove"))
         s_remove_group (core, message, out);
     else
-        effects_refuse (out, "invalid", "o is \"set\", \"describe\" or \"remove\"");
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
+                        "o is \"set\", \"describe\" or \"remove\"");
 }
 
 //  ---------------------------------------------------------------------------------

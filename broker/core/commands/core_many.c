@@ -4,9 +4,12 @@
 //  CANCEL, RETRY and DROP can select many tasks: the tasks of a group, optionally only in
 //  one state or of one batch. The selected tasks are processed in the order of their
 //  numbers, a limited number for each message. The answer tells the client the last task
-//  number that was checked, and the client repeats its request from there.
+//  number that was checked, and the client repeats its request from there. The first answer
+//  also fixes the highest number of the selection, so tasks that are pushed meanwhile stay
+//  as they are.
 
 #include "broker/core/apply/apply.h"
+#include "broker/core/apply/retrying.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
@@ -18,22 +21,19 @@
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/steps/policy.h"
+#include "common/proto/stint_changes.h"
 
 #define MANY_MAX 256           //  Most tasks changed by one request
 #define LOOKUPS_MAX (1 << 17)  //  Most task numbers checked for one request
 
-#define S(state) (1u << STINT_##state)
+//  Returns true when a task is in a state, which may be STINT_RETRYING, or 0 for any.
 
-//  Returns in which states a task can be cancelled, retried or dropped, as a set of bits.
-
-static unsigned
-s_states (stp_command_t command)
+static bool
+s_is_in (const core_t *core, uint32_t slot, uint64_t state)
 {
-    if (command == STP_RETRY)
-        return S (DEAD) | S (CANCELLED);
-    if (command == STP_DROP)
-        return S (DONE) | S (DEAD) | S (CANCELLED);
-    return S (DELAYED) | S (READY) | S (RUNNING) | S (BLOCKED);
+    if (state == STINT_RETRYING)
+        return retrying_waits (core, slot);
+    return state == 0 || row_task (core, slot)->state == state;
 }
 
 //  Returns true when a task can be cancelled, retried or dropped, as the message asks. A
@@ -41,9 +41,9 @@ s_states (stp_command_t command)
 //  payloads.
 
 static bool
-s_may (const task_t *task, stp_command_t command, unsigned states)
+s_may (const task_t *task, stp_command_t command)
 {
-    return (states & 1u << task->state) != 0
+    return stint_change_is_possible (command, task->state)
            && (command != STP_RETRY || task->payload.block > 0);
 }
 
@@ -63,10 +63,10 @@ s_cancelled_by (core_t *core, const right_t *asker)
 //  Selects tasks. A message that names one task selects all tasks that change with it.
 
 typedef struct {
-    uint32_t group;   //  Slot of the group; 0: any
-    uint32_t batch;   //  Slot of the batch; 0: any
-    unsigned states;  //  Bit for each state
-    bool failed;      //  Only dead tasks with the reason `reason`
+    uint32_t group;  //  Slot of the group; 0: any
+    uint32_t batch;  //  Slot of the batch; 0: any
+    uint64_t state;  //  As for s_is_in
+    bool failed;     //  Only dead tasks with the reason `reason`
     reason_pick_t reason;
     stint_bytes_t from;  //  RETRY: name of the first step to be run again; empty: none
     uint64_t use;        //  Random number of such a request; 0: none
@@ -91,16 +91,17 @@ s_is_undone (const core_t *core, const task_t *task, const s_choice_t *choice)
            && (clean_up_find (core, task) || rewind_is_needed (core, task));
 }
 
-//  Returns an error message when a command has to wait for room; otherwise null.
+//  Checks that there is room for the change of a task.
 
-static const char *
+static refusal_t
 s_full_of (core_t *core, const right_t *asker, int64_t now, uint32_t slot,
            stp_command_t command)
 {
     if (command != STP_RETRY)
-        return NULL;
-    const char *full = quota_full_retry (core, asker, row_task (core, slot));
-    return full ? full : need_limits_check_retry (core, now, row_task (core, slot));
+        return REFUSAL_NONE;
+    const char *quota = quota_full_retry (core, asker, row_task (core, slot));
+    return quota ? REFUSAL (QUOTA, quota)
+                 : need_limits_check_retry (core, now, row_task (core, slot));
 }
 
 //  Changes a task. Returns how many selected tasks have changed: a retry also brings back
@@ -128,13 +129,14 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
     return 1;
 }
 
-static void
+static reply_t *
 s_accept (effects_t *out, uint64_t count, uint64_t id, effects_many_t many)
 {
     reply_t *reply = effects_accept (out);
     reply->count = count;
     reply->id = id;
     reply->state = (uint8_t) many;
+    return reply;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -154,16 +156,16 @@ static void
 s_refuse (const stint_message_t *message, const task_t *task, effects_t *out)
 {
     if (message->command == STP_DROP)
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_TASK_STATE,
                         "the task has not ended: cancel it before it is dropped");
     else if (message->command == STP_CANCEL)
-        effects_refuse (out, "ended", "the task has ended already");
+        effects_refuse (out, STINT_ERROR_TASK_ENDED, "the task has ended already");
     else if (task->state == STINT_DONE)
         effects_refuse (
-            out, "ended",
+            out, STINT_ERROR_TASK_ENDED,
             "the task has ended well: only a dead or cancelled one is tried again");
     else
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_TASK_STATE,
                         "the task was cancelled by an older broker, which let go of its "
                         "payload: push it again");
 }
@@ -191,11 +193,11 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     stp_command_t command = message->command;
     uint32_t slot = tasks_find (&core->tasks, message->id);
     if (!slot) {
-        effects_refuse (out, "unknown", "no such task");
+        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
         return;
     }
     const task_t *task = row_task (core, slot);
-    if (message->state && task->state != reason_state (message->state)) {
+    if (!s_is_in (core, slot, reason_state (message->state))) {
         s_accept (out, 0, message->id, EFFECTS_ALL);
         return;
     }
@@ -203,14 +205,15 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     if (!rewind_is_repeated (core, task, any.use))
         any.from = message->name;
     if (task->state != STINT_DONE && !s_has_step (core, task, &any)) {
-        effects_refuse (out, "unknown", "the task has no step of this name");
+        effects_refuse (out, STINT_ERROR_NO_STEP, "the task has no step of this name");
         return;
     }
     if (any.from.size > 0 && !task_ended (task->state)) {
-        effects_refuse (out, "invalid", "the task has not ended: cancel it before that");
+        effects_refuse (out, STINT_ERROR_TASK_STATE,
+                        "the task has not ended: cancel it before that");
         return;
     }
-    bool may = s_may (task, command, s_states (command));
+    bool may = s_may (task, command);
     if (!may && !s_is_so (task, command)) {
         s_refuse (message, task, out);
         return;
@@ -228,11 +231,11 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
             s_say_undone (core, task);
         else
             dependency_say (core, out->asker, task, &core->words);
-        effects_refuse (out, "invalid", core->words.text)->brief = true;
+        effects_refuse (out, STINT_ERROR_RETRY_BARRED, core->words.text)->brief = true;
         return;
     }
-    const char *full = may ? s_full_of (core, out->asker, now, slot, command) : NULL;
-    if (full) {
+    refusal_t full = may ? s_full_of (core, out->asker, now, slot, command) : REFUSAL_NONE;
+    if (full.cause) {
         effects_full (out, full);
         return;
     }
@@ -253,9 +256,11 @@ s_choose_reason (const core_t *core, const stint_message_t *message, s_choice_t 
     choice->failed = stint_wire_has (message, 'm');
     if (!choice->failed)
         return true;
-    choice->states &= S (DEAD);
+    bool possible = stint_change_is_possible (message->command, STINT_DEAD)
+                    && (choice->state == 0 || choice->state == STINT_DEAD);
+    choice->state = STINT_DEAD;
     choice->reason = reasons_pick (&core->reasons, message->text);
-    return choice->states != 0;
+    return possible;
 }
 
 //  Reads from a message which tasks are selected. Returns false when the selection was
@@ -265,26 +270,25 @@ static bool
 s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice,
           effects_t *out)
 {
-    uint64_t state = reason_state (message->state);
-    choice->states = s_states (message->command);
+    choice->state = reason_state (message->state);
     choice->from = message->name;
     choice->use = message->worker;
-    if (state >= TASK_STATES || (state && !(choice->states & 1u << state))) {
-        effects_refuse (out, "invalid",
+    if (choice->state && !stint_change_is_possible (message->command, choice->state)) {
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
                         "x is a state in which this is not possible for a task");
         return false;
     }
-    if (state)
-        choice->states = 1u << state;
     choice->group = groups_find (&core->groups, message->group);
     choice->batch = batches_find (&core->batches, message->batch);
     if (!choice->group || (message->batch && !choice->batch)) {
-        effects_refuse (out, "unknown", choice->group ? "no such batch" : "no such group");
+        effects_refuse (out, choice->group ? STINT_ERROR_NO_BATCH : STINT_ERROR_NO_GROUP,
+                        choice->group ? "no such batch" : "no such group");
         return false;
     }
     if (s_choose_reason (core, message, choice))
         return true;
-    effects_refuse (out, "invalid", "m selects dead tasks, for which this is not possible");
+    effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                    "m selects dead tasks, for which this is not possible");
     return false;
 }
 
@@ -298,7 +302,7 @@ s_chosen (const core_t *core, const right_t *asker, int64_t now, uint32_t slot,
 {
     const task_t *task = row_task (core, slot);
     return task->group == choice->group && (!choice->batch || task->batch == choice->batch)
-           && s_may (task, command, choice->states)
+           && s_may (task, command) && s_is_in (core, slot, choice->state)
            && (!choice->failed || reasons_picks (&core->reasons, slot, &choice->reason))
            && scope_task (core, asker, slot) && s_has_step (core, task, choice)
            && (command != STP_RETRY
@@ -312,7 +316,8 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     s_choice_t choice;
     if (!s_choose (core, message, &choice, out))
         return;
-    uint64_t end = core->next_id;
+    bool bounded = stint_wire_has (message, 'k') && message->cursor < core->next_id;
+    uint64_t end = bounded ? message->cursor + 1 : core->next_id;
     uint64_t after = message->after < end ? message->after : end - 1;
     const batch_t *batch = row_batch (core, choice.batch);
     uint64_t id = batch_skip (batch, &core->tasks, after + 1, end);
@@ -322,18 +327,18 @@ s_on_all (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         id = batch_skip (batch, &core->tasks, id + 1, end);
         if (!slot || !s_chosen (core, out->asker, now, slot, message->command, &choice))
             continue;
-        const char *full = s_full_of (core, out->asker, now, slot, message->command);
-        if (full && done == 0) {
+        refusal_t full = s_full_of (core, out->asker, now, slot, message->command);
+        if (full.cause && done == 0) {
             effects_full (out, full);
             return;
         }
-        if (full) {  //  FULL means no effect, so it answers the client's next request
+        if (full.cause) {  //  FULL means no effect, so it answers the client's next request
             id = row_task (core, slot)->id;
             break;
         }
         done += s_carry_out (core, now, slot, message->command, &choice, out);
     }
-    s_accept (out, done, id - 1, id < end ? EFFECTS_MORE : EFFECTS_ALL);
+    s_accept (out, done, id - 1, id < end ? EFFECTS_MORE : EFFECTS_ALL)->bound = end - 1;
 }
 
 void
@@ -346,6 +351,6 @@ core_on_many (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     else if (stint_wire_has (message, 'g'))
         s_on_all (core, now, message, out);
     else
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
                         "it names neither a task, with i, nor a group, with g");
 }

@@ -36,7 +36,7 @@ core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
     uint32_t slot = tasks_find (&core->tasks, message->id);
     const task_t *task = row_task (core, slot);
     if (!slot)
-        effects_refuse (out, "unknown", "no such task");
+        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
     else if (task->state != STINT_RUNNING || !task->holder)
         s_answer_state (core, task, out);
     else {
@@ -80,7 +80,7 @@ core_on_written (core_t *core, int64_t now, stint_message_t *message, effects_t 
     out->session = slot;
     out->request = asker->peek;
     if (!scope_task (core, core->rights [slot], found))
-        effects_refuse (out, "denied", "the key has lost the right to this");
+        effects_refuse (out, STINT_ERROR_NO_RIGHT, "the key has lost the right to this");
     else if (s_runs (task, session, item.fence)) {
         core->state.size = 0;
         stint_write_raw (&core->state, message->fields);

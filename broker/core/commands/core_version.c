@@ -71,8 +71,9 @@ core_refuse_record (core_t *core, const record_t *record, effects_t *out)
     if (core_may_write (core, RECORD_NEWEST)
         || core_may_write (core, record_needs (record)))
         return false;
-    effects_refuse (out, "invalid", s_too_old (core, "an option of this task"))->brief =
-        true;
+    effects_refuse (out, STINT_ERROR_OLD_CLUSTER,
+                    s_too_old (core, "an option of this task"))
+        ->brief = true;
     return true;
 }
 
@@ -86,8 +87,8 @@ core_refuse_newer (core_t *core, const stint_message_t *message, effects_t *out)
     const char *text = s_too_old (core, "this command");
     //  Programs of tasks and consumers wait for the upgrade: they must not fail for that
     if (scope_is_program (message) || s_is_lease (message))
-        effects_full (out, text)->brief = true;
+        effects_full (out, REFUSAL (OLD_CLUSTER, text))->brief = true;
     else
-        effects_refuse (out, "invalid", text)->brief = true;
+        effects_refuse (out, STINT_ERROR_OLD_CLUSTER, text)->brief = true;
     return true;
 }

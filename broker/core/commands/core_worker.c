@@ -60,10 +60,9 @@ s_named_before (stint_message_t message, uint32_t count, stint_bytes_t name)
     return false;
 }
 
-//  Returns an error message when the session cannot serve all groups in a READY message;
-//  otherwise null. Changes nothing.
+//  Checks that the session can serve all groups in a READY message. Changes nothing.
 
-static const char *
+static refusal_t
 s_check_groups (const core_t *core, uint32_t slot, stint_message_t message)
 {
     const stint_message_t whole = message;
@@ -79,19 +78,18 @@ s_check_groups (const core_t *core, uint32_t slot, stint_message_t message)
         made += !group;
     }
     if (message.groups.bad)
-        return "h is not a list of groups";
+        return REFUSAL (INVALID_VALUE, "h is not a list of groups");
     if (served == 0)
-        return "a worker serves at least one group";
+        return REFUSAL (INVALID_VALUE, "a worker serves at least one group");
     if (served > STINT_GROUPS_MAX)
-        return "a worker serves at most 16 groups";
-    return made <= groups->capacity - groups->count ? NULL
-                                                    : stint_full_text (STINT_FULL_GROUPS);
+        return REFUSAL (INVALID_VALUE, "a worker serves at most 16 groups");
+    return made <= groups->capacity - groups->count ? REFUSAL_NONE
+                                                    : refusal_of_table (STINT_FULL_GROUPS);
 }
 
-//  Reads what a worker offers, and its idle time, from a READY message. Returns null, or an
-//  error message when a value is invalid.
+//  Reads what a worker offers, and its idle time, from a READY message.
 
-static const char *
+static refusal_t
 s_read_words (const core_t *core, const stint_message_t *message, s_words_t *words)
 {
     *words = (s_words_t){.idle = 0};
@@ -104,29 +102,32 @@ s_read_words (const core_t *core, const stint_message_t *message, s_words_t *wor
         else if (word_is (name, "idle"))
             words->idle = stint_read_number (&reader);
         else
-            return "f of READY has offers and idle, and nothing else";
+            return REFUSAL (UNKNOWN_OPTION,
+                            "f of READY has offers and idle, and nothing else");
     }
     if (reader.bad || words->idle > RECORD_SPAN_MAX)
-        return "offers of a worker is a text, and idle is milliseconds";
+        return REFUSAL (INVALID_VALUE,
+                        "offers of a worker is a text, and idle is milliseconds");
     stint_need_t offers;
-    return stint_need_read (&offers, words->offers, core->groups.needs.salt);
+    return refusal_if (STINT_ERROR_INVALID_VALUE,
+                       stint_need_read (&offers, words->offers, core->groups.needs.salt));
 }
 
-//  Returns an error message when a READY message must be refused; otherwise null. Changes
-//  nothing.
+//  Checks a READY message. Changes nothing.
 
-static const char *
+static refusal_t
 s_fault_of (const core_t *core, uint32_t slot, const stint_message_t *message,
             s_words_t *words)
 {
     const session_t *session = row_session (core, slot);
     if (message->worker == 0 || (session->worker && session->worker != message->worker))
-        return "w is the worker's own number, not 0 and always the same";
+        return REFUSAL (INVALID_VALUE,
+                        "w is the worker's own number, not 0 and always the same");
     if (core->roster.workers.count == core->roster.workers.capacity
         && !roster_find (&core->roster, message->worker))
-        return stint_full_text (STINT_FULL_WORKERS);
-    const char *fault = s_check_groups (core, slot, *message);
-    return fault ? fault : s_read_words (core, message, words);
+        return refusal_of_table (STINT_FULL_WORKERS);
+    refusal_t fault = s_check_groups (core, slot, *message);
+    return fault.cause ? fault : s_read_words (core, message, words);
 }
 
 //  Subscribes the session to the groups in a READY message. The tables must have room for
@@ -208,9 +209,9 @@ core_on_ready (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     uint32_t slot = out->session;
     session_t *session = row_session (core, slot);
     s_words_t words = {.idle = 0};
-    const char *fault = s_fault_of (core, slot, message, &words);
-    if (fault) {
-        effects_refuse (out, "invalid", fault);
+    refusal_t fault = s_fault_of (core, slot, message, &words);
+    if (fault.cause) {
+        effects_refuse (out, fault.cause, fault.text);
         return;
     }
     s_serve (core, slot, message);
@@ -346,22 +347,30 @@ s_on_item (core_t *core, int64_t now, uint32_t session, const stint_item_t *item
     core_end_attempt (core, now, slot, item);
 }
 
-//  Returns true when all elements of a RESULT or PROGRESS message are valid. All elements
-//  are checked before the first one is processed, so that a refused message has no effect.
+//  Refuses a RESULT or PROGRESS with an invalid element. All elements are checked before
+//  the first one is processed, so that a refused message has no effect.
 
 static bool
-s_is_sound (stint_message_t message)
+s_refuse_list (const stint_message_t *message, effects_t *out)
 {
-    bool result = message.command == STP_RESULT;
+    bool result = message->command == STP_RESULT;
+    const char *rule = NULL;
+    stint_message_t rest = *message;
     stint_item_t item;
-    while (stint_wire_next (&message, &item)) {
+    while (!rule && stint_wire_next (&rest, &item)) {
         if (item.delay > RECORD_SPAN_MAX)
-            return false;
-        if (result ? item.verdict > LEASE_REFUSED
-                   : item.number > STINT_NOTE_DONE || item.body.size > STINT_NOTE_MAX)
-            return false;
+            rule = "the delay or age in an element of t is" TERMS_TOO_LONG;
+        else if (result && item.verdict > LEASE_REFUSED)
+            rule = "the verdict of a result is 0 to 3";
+        else if (!result
+                 && (item.number > STINT_NOTE_DONE || item.body.size > STINT_NOTE_MAX))
+            rule = "progress has up to 1000 thousandths, and a text of at most 128 bytes";
     }
-    return !message.list.bad;
+    if (rest.list.bad)
+        rule = stint_wire_list_fault (*message);
+    if (rule)
+        effects_refuse (out, STINT_ERROR_MALFORMED, rule);
+    return rule != NULL;
 }
 
 void
@@ -369,10 +378,8 @@ core_on_result (core_t *core, int64_t now, stint_message_t *message, effects_t *
 {
     uint32_t session = out->session;
     stint_item_t item;
-    if (!s_is_sound (*message)) {
-        effects_refuse (out, "malformed", "the results are not as PROTOCOL.md says");
+    if (s_refuse_list (message, out))
         return;
-    }
     bool runs = word_is (message->operation, "running");
     bool fit = deferred_all_fit (core, session, message);
     while (stint_wire_next (message, &item)) {
@@ -428,13 +435,8 @@ core_on_progress (core_t *core, int64_t now, stint_message_t *message, effects_t
 {
     uint32_t session = out->session;
     stint_item_t item;
-    if (!s_is_sound (*message)) {
-        effects_refuse (
-            out, "malformed",
-            "progress is [task, fence, thousandths up to 1000, text of at most 128 "
-            "bytes, age]");
+    if (s_refuse_list (message, out))
         return;
-    }
     while (stint_wire_next (message, &item)) {
         if (s_attempt (core, session, &item))
             task_notes_put (&core->notes, now, &item);

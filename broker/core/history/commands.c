@@ -48,6 +48,12 @@ s_read_fields (const stint_message_t *message, record_mark_t *record)
     return !reader.bad && record->from >= 0 && record->until >= 0;
 }
 
+static bool
+s_is_operation (const stint_message_t *message, uint64_t operation)
+{
+    return operation <= S_ENDED && message->operation.size > 0;
+}
+
 //  Reads the mark of a message. Returns null, or an error message.
 
 static const char *
@@ -56,7 +62,7 @@ s_read (const stint_message_t *message, uint64_t operation, record_mark_t *recor
     record->kind = MARK_KINDS;
     record->group = message->group;
     record->text = message->text;
-    if (operation > S_ENDED || message->operation.size == 0)
+    if (!s_is_operation (message, operation))
         return "o is \"set\", \"remove\", \"began\" or \"ended\"";
     if (!s_read_fields (message, record))
         return "f of MARK has the texts kind and alert, and the times from and until";
@@ -140,7 +146,7 @@ core_on_mark (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     uint32_t slot = fault ? 0 : marks_find (marks, &record);
     bool holds = slot && marks->rows.pool [slot].until > history_wall (core, now);
     if (!fault && operation == S_REMOVE && !holds) {
-        effects_refuse (out, "unknown", "no such mark");
+        effects_refuse (out, STINT_ERROR_NO_MARK, "no such mark");
         return;
     }
     if (!fault && (operation == S_SET || (operation == S_BEGAN && !holds)))
@@ -148,7 +154,10 @@ core_on_mark (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     else if (holds && operation != S_BEGAN)
         s_remove (core, now, slot, record.by);
     if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out,
+                        s_is_operation (message, operation) ? STINT_ERROR_INVALID_VALUE
+                                                            : STINT_ERROR_UNKNOWN_OPERATION,
+                        fault);
     else
         effects_accept (out);
 }

@@ -96,6 +96,12 @@ static const char s_unknown [] =
 static const char s_bad_type [] =
     "of what a task asks for, " TEXTS "and when are texts, and all else are numbers";
 
+stint_error_cause_t
+terms_cause (const char *fault)
+{
+    return fault == s_unknown ? STINT_ERROR_UNKNOWN_OPTION : STINT_ERROR_INVALID_VALUE;
+}
+
 const char *
 terms_read (terms_t *self, stint_bytes_t map)
 {

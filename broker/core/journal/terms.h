@@ -70,6 +70,9 @@ terms_any (const terms_t *self)
 //  override the terms of its push. Borrows. Returns null, or an error message.
 const char *terms_read (terms_t *self, stint_bytes_t map);
 
+//  Returns the cause of an error message from terms_read, or from any other check of terms.
+stint_error_cause_t terms_cause (const char *fault);
+
 //  Reads the metadata from the terms of a message, which terms_read has accepted. The
 //  metadata is no member of terms_t, because tasks share their terms, but seldom their
 //  metadata. If the map has none, *meta keeps its present value; an empty map removes it.

@@ -63,7 +63,7 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     if (!s_read_options (message, &take) || message->request == 0 || message->count == 0
         || message->count > STINT_TAKE_MAX || message->delay > STINT_LEASE_MAX_MS
         || !group_note_valid (message->name)) {
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
                         "a take asks for 1 to 1000 tasks, waits and leases for at most a "
                         "day, and has the options lease, at_once, orders and create");
         return;
@@ -74,11 +74,11 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
         return;
     if (leases->of_session [take.session].count >= core->limits.sessions
         || leases->takes.count == leases->takes.capacity) {
-        effects_full (out, stint_full_text (STINT_FULL_TAKES));
+        effects_full (out, refusal_of_table (STINT_FULL_TAKES));
         return;
     }
     if (!memory_budget_has (core, MEMORY_FOR_REST)) {
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+        effects_full (out, refusal_of_table (STINT_FULL_MEMORY));
         return;
     }
     take.count = (uint32_t) message->count;
@@ -86,9 +86,9 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     take.group = creates ? core_group (core, message->group)
                          : groups_find (&core->groups, message->group);
     if (!take.group && creates)
-        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
+        effects_full (out, refusal_of_table (STINT_FULL_GROUPS));
     else if (!take.group)
-        effects_refuse (out, "unknown", "no such group");
+        effects_refuse (out, STINT_ERROR_NO_GROUP, "no such group");
     else if (!take_repeat (core, now, &take, out)) {
         take.until = now + (int64_t) message->delay;
         word_copy (take.name, sizeof take.name, message->name);
@@ -190,23 +190,31 @@ s_return (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
     return change->current;
 }
 
-//  Returns true when all elements of a message are valid, so that a refused message has no
-//  effect. Adds up the bytes of their bodies.
+//  Returns the rule that a message breaks, or null. All elements are checked first, so that
+//  a refused message has no effect. Adds up the bytes of their bodies.
 
-static bool
-s_is_sound (stint_message_t message, bool keeps, uint64_t *bytes)
+static const char *
+s_broken_rule (const stint_message_t *message, bool keeps, uint64_t *bytes)
 {
+    stint_message_t rest = *message;
     stint_item_t item;
-    if (message.list_count == 0 || message.list_count > STINT_TAKE_MAX)
-        return false;
-    while (stint_wire_next (&message, &item)) {
-        if (keeps ? item.verdict > STINT_NOTE_DONE + 1 || item.body.size > STINT_NOTE_MAX
-                        || item.delay > STINT_LEASE_MAX_MS
-                  : item.verdict > LEASE_REFUSED || item.delay > RECORD_SPAN_MAX)
-            return false;
+    if (message->list_count == 0 || message->list_count > STINT_TAKE_MAX)
+        return "t of LEASE has 1 to 1000 elements";
+    if (!group_note_valid (message->name))
+        return "n of LEASE is UTF-8 without control characters";
+    while (stint_wire_next (&rest, &item)) {
+        if (keeps
+            && (item.verdict > STINT_NOTE_DONE + 1 || item.body.size > STINT_NOTE_MAX
+                || item.delay > STINT_LEASE_MAX_MS))
+            return "a renewal has a verdict up to 1001, a text of at most 128 bytes, and a "
+                   "delay of at most a day";
+        if (!keeps && item.verdict > LEASE_REFUSED)
+            return "the verdict of a result is 0 to 3";
+        if (item.delay > RECORD_SPAN_MAX)
+            return "the delay of a result is" TERMS_TOO_LONG;
         *bytes += keeps ? 0 : item.body.size;
     }
-    return !message.list.bad;
+    return rest.list.bad ? stint_wire_list_fault (*message) : NULL;
 }
 
 static void
@@ -214,9 +222,10 @@ s_change_all (core_t *core, int64_t now, stint_message_t *message, s_change_fn *
               effects_t *out)
 {
     uint64_t bytes = 0, count = 0;
-    if (!s_is_sound (*message, change_one == s_keep || change_one == s_resume, &bytes)
-        || !group_note_valid (message->name)) {
-        effects_refuse (out, "malformed", "the attempts are not as PROTOCOL.md says");
+    const char *rule =
+        s_broken_rule (message, change_one == s_keep || change_one == s_resume, &bytes);
+    if (rule) {
+        effects_refuse (out, STINT_ERROR_MALFORMED, rule);
         return;
     }
     if (bytes > disk_left_for_results (core)) {
@@ -252,7 +261,7 @@ core_on_lease (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     else if (word_is (operation, "forget"))
         s_forget (core, message, out);
     else
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
                         "o is take, forget, keep, resume, end, delete or return");
 }
 

@@ -214,7 +214,7 @@ take_review (core_t *core, uint32_t session, const right_t *right, effects_t *ou
             continue;
         if (effects_due (out))
             return false;
-        effects_error (out, session, pool [slot].request, "denied",
+        effects_error (out, session, pool [slot].request, STINT_ERROR_NO_RIGHT,
                        "the key may no longer serve this group");
         takes_remove (&core->leases, &core->groups, slot);
     }

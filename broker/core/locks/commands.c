@@ -11,6 +11,14 @@
 #include "broker/core/policy/permission.h"
 
 static const char s_stale [] = "the lock is not held under this token any more";
+static const char s_unknown [] =
+    "f of a lock has delay, by, value, task and fence, and nothing else";
+
+static stint_error_cause_t
+s_cause (const char *fault)
+{
+    return fault == s_unknown ? STINT_ERROR_UNKNOWN_OPTION : STINT_ERROR_INVALID_VALUE;
+}
 
 //  Reads the client and the lock from a message. Returns null, or an error message when a
 //  field is invalid.
@@ -36,7 +44,7 @@ s_read (const stint_message_t *message, record_lock_t *record, stint_bytes_t *va
         else if (word_is (name, "fence"))
             record->attempt = stint_read_number (&reader);
         else
-            return "f of a lock has delay, by, value, task and fence, and nothing else";
+            return s_unknown;
     }
     if (value->size > STINT_LOCK_VALUE_MAX)
         return "the value of a lock has at most 4096 bytes: put the name of a file there";
@@ -130,17 +138,17 @@ s_take (core_t *core, int64_t now, const stint_message_t *message, effects_t *ou
     bool busy = row->waiters.count > 0 || !lock_has_place (row);
     bool holds = slot && row_locker (core, slot)->token;
     if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, s_cause (fault), fault);
     else if (busy && !holds && message->state) {
         if (slot)
             grant_free (core, slot);
-        effects_refuse (out, "held", "others hold the lock");
+        effects_refuse (out, STINT_ERROR_LOCK_HELD, "others hold the lock");
     }
     else if ((!slot && locks->lockers.count == locks->lockers.capacity)
              || (!lock && locks->locks.count == locks->locks.capacity))
-        effects_full (out, stint_full_text (STINT_FULL_LOCKS));
+        effects_full (out, refusal_of_table (STINT_FULL_LOCKS));
     else if (!slot && !memory_budget_has_row (core, lock ? 0 : sizeof *locks->locks.pool))
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+        effects_full (out, refusal_of_table (STINT_FULL_MEMORY));
     else
         s_seat (core, slot ? slot : locks_ask (locks, &record), out);
 }
@@ -153,7 +161,7 @@ s_break (core_t *core, uint32_t slot, effects_t *out)
 {
     const locker_t *locker = row_locker (core, slot);
     if (locker->request)
-        effects_error (out, locker->session, locker->request, "stale",
+        effects_error (out, locker->session, locker->request, STINT_ERROR_LOCK_LOST,
                        "the lock was broken by another client");
     grant_free (core, slot);
 }
@@ -172,7 +180,7 @@ s_break_all (core_t *core, const stint_message_t *message, uint32_t lock, effect
         slot = next;
     }
     if (count == 0)
-        effects_refuse (out, "unknown", "nobody holds this lock");
+        effects_refuse (out, STINT_ERROR_NO_HOLDER, "nobody holds this lock");
     else
         effects_accept (out)->count = count;
 }
@@ -189,9 +197,9 @@ s_put (core_t *core, int64_t now, const stint_message_t *message, uint32_t lock,
     uint32_t slot =
         lock && message->id ? locks_holder (&core->locks, lock, message->id) : 0;
     if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, s_cause (fault), fault);
     else if (!slot || row_locker (core, slot)->until)
-        effects_refuse (out, "stale", s_stale);
+        effects_refuse (out, STINT_ERROR_LOCK_LOST, s_stale);
     else {
         apply_now (core, &record.head);
         effects_accept (out);
@@ -235,10 +243,11 @@ s_change (core_t *core, int64_t now, const stint_message_t *message, uint32_t lo
     else if (!holds && (keeps || message->id)) {
         if (!keeps)
             s_release_lost (core, lock, message);
-        effects_refuse (out, "stale", s_stale);
+        effects_refuse (out, STINT_ERROR_LOCK_LOST, s_stale);
     }
     else if (keeps && row_locker (core, slot)->timed)
-        effects_refuse (out, "invalid", "a lock with a lease is kept with \"renew\"");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "a lock with a lease is kept with \"renew\"");
     else if (keeps)
         locks_seat (&core->locks, slot, out->session, message->request);
     else {
@@ -261,7 +270,7 @@ s_change_timed (core_t *core, int64_t now, const stint_message_t *message, uint3
     bool holds = slot && locker->timed && own;
     bool renews = word_is (message->operation, "renew");
     if (!holds && (renews || !locks_was_released (&core->locks, message->id))) {
-        effects_refuse (out, "stale", s_stale);
+        effects_refuse (out, STINT_ERROR_LOCK_LOST, s_stale);
         return;
     }
     if (renews)
@@ -278,7 +287,7 @@ core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     uint32_t lock = locks_find (&core->locks, message->name);
     bool releases = word_is (what, "release");
     if (!stint_wire_name_valid (message->name))
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
                         "the name of a lock is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning "
                         "with . or -");
     else if (word_is (what, "break"))
@@ -288,12 +297,13 @@ core_on_lock (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
     else if (word_is (what, "renew") || (releases && !message->worker && message->id))
         s_change_timed (core, now, message, lock, out);
     else if (message->worker == 0)
-        effects_refuse (out, "invalid", "w is the number of who asks, and not 0");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "w is the number of who asks, and not 0");
     else if (word_is (what, "take") || word_is (what, "lease"))
         s_take (core, now, message, out);
     else if (releases || word_is (what, "keep"))
         s_change (core, now, message, lock, out);
     else
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
                         "o is take, keep, lease, renew, put, release or break");
 }

@@ -153,7 +153,7 @@ s_look_at_attempt (core_t *core, int64_t now, uint32_t slot, effects_t *out)
         return;
     }
     if (locker->request)
-        effects_error (out, locker->session, locker->request, "stale",
+        effects_error (out, locker->session, locker->request, STINT_ERROR_LOCK_LOST,
                        "the attempt that the lock is for has ended");
     s_lose (core, now, slot);
 }
@@ -190,7 +190,7 @@ grant_review (core_t *core, effects_t *out)
             if (effects_due (out))
                 return false;
             if (locker->request)
-                effects_error (out, session, locker->request, "denied",
+                effects_error (out, session, locker->request, STINT_ERROR_NO_RIGHT,
                                "the key has lost the right to this lock");
             grant_free (core, slot);
         }

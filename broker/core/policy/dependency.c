@@ -122,10 +122,14 @@ s_full_of (dependency_t *self, const s_list_t *list)
 {
     const depends_t *depends = &self->core->depends;
     self->waits += list->after.count;
-    if (self->waits > AFTER_PUSH_MAX)
+    if (self->waits > AFTER_PUSH_MAX) {
+        self->limit = STINT_ERROR_PUSH_TOO_LARGE;
         return "the tasks of one push wait for more than 65536 in all: push fewer at once";
-    self->full = depends->edges.capacity - depends->edges.count < self->waits;
-    return self->full ? stint_full_text (STINT_FULL_DEPENDENCIES) : NULL;
+    }
+    if (depends->edges.capacity - depends->edges.count >= self->waits)
+        return NULL;
+    self->limit = STINT_ERROR_FULL_DEPENDENCIES;
+    return stint_full_text (STINT_FULL_DEPENDENCIES);
 }
 
 static const char *

@@ -10,14 +10,14 @@
 //  The state of a push while its dependencies are checked.
 
 typedef struct {
-    core_t *core;          //  The core
-    const right_t *asker;  //  Rights of the client; null: all rights
-    uint64_t first;        //  Number of the push's first task
-    uint64_t batch;        //  Number of the push's batch; 0: none
-    uint64_t follows;      //  Task that the only task of the push follows; 0: none
-    uint32_t waits;        //  Dependencies of the push so far
-    bool full;             //  The push is refused because the table of dependencies is full
-    uint64_t named;        //  Task or batch because of which the push is refused; 0: none
+    core_t *core;               //  The core
+    const right_t *asker;       //  Rights of the client; null: all rights
+    uint64_t first;             //  Number of the push's first task
+    uint64_t batch;             //  Number of the push's batch; 0: none
+    uint64_t follows;           //  Task that the only task of the push follows; 0: none
+    uint32_t waits;             //  Dependencies of the push so far
+    stint_error_cause_t limit;  //  The limit that the push exceeds, if any
+    uint64_t named;  //  Task or batch because of which the push is refused; 0: none
 } dependency_t;
 
 //  Looks up the dependencies of the tasks of a push, and adds to each task which of its

@@ -45,7 +45,7 @@ s_follow (core_t *core, int64_t now)
         tasks_find (&core->tasks, depends_take (&core->depends, &core->depends.revived));
     const task_t *task = row_task (core, slot);
     if (task->payload.block == 0 || !unique_key_may_retry (core, now, task)
-        || clean_up_above (core, task) || need_limits_check_retry (core, now, task)
+        || clean_up_above (core, task) || need_limits_check_retry (core, now, task).cause
         || !quota_lets_follow (core, task))
         return 0;
     return s_retry (core, now, slot) ? slot : 0;

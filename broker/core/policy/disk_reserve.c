@@ -171,25 +171,26 @@ disk_size_of (const stint_message_t *message)
     return size;
 }
 
-const char *
+refusal_t
 disk_lacks (const core_t *core, uint64_t size)
 {
     if (core->disk.missing)
-        return stint_cause_words (STINT_CAUSE_STORE_MISSING);
+        return REFUSAL (STORE_MISSING, stint_cause_words (STINT_CAUSE_STORE_MISSING));
     if (core->disk.full)
-        return stint_cause_words (STINT_CAUSE_DISK_FULL);
+        return REFUSAL (DISK_FULL, stint_cause_words (STINT_CAUSE_DISK_FULL));
     if (core->disk.known && size > disk_left (core))
-        return "the disk of the broker's store has no room for that many bytes";
-    return NULL;
+        return REFUSAL (DISK_FULL,
+                        "the disk of the broker's store has no room for that many bytes");
+    return REFUSAL_NONE;
 }
 
 bool
 disk_refuse (const core_t *core, const stint_message_t *message, effects_t *out)
 {
-    const char *lacks = disk_lacks (core, disk_size_of (message));
-    if (lacks)
+    refusal_t lacks = disk_lacks (core, disk_size_of (message));
+    if (lacks.cause)
         effects_full (out, lacks);
-    return lacks != NULL;
+    return lacks.cause != STINT_ERROR_NONE;
 }
 
 bool

@@ -81,8 +81,8 @@ uint64_t disk_left_for_results (const core_t *core);
 //  Returns the bytes of the list and the payload frames of a message.
 uint64_t disk_size_of (const stint_message_t *message);
 
-//  Returns null when the store accepts a push of `size` bytes; otherwise an error message.
-const char *disk_lacks (const core_t *core, uint64_t size);
+//  Checks that the store accepts a push of `size` bytes.
+refusal_t disk_lacks (const core_t *core, uint64_t size);
 
 //  Answers a push with FULL when the store does not accept it. Returns false when it does.
 bool disk_refuse (const core_t *core, const stint_message_t *message, effects_t *out);

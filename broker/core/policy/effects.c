@@ -3,6 +3,8 @@
 
 #include "broker/core/policy/effects.h"
 
+#include "common/proto/stint_error.h"
+
 #define RETRY_AFTER_MS 100  //  Delay that FULL asks for
 
 reply_t *
@@ -13,29 +15,43 @@ effects_answer (effects_t *self, stp_command_t command)
     return reply;
 }
 
+refusal_t
+refusal_if (stint_error_cause_t cause, const char *text)
+{
+    return text ? (refusal_t){cause, text} : REFUSAL_NONE;
+}
+
+refusal_t
+refusal_of_table (stint_full_t table)
+{
+    return (refusal_t){stint_full_row (table)->cause, stint_full_text (table)};
+}
+
 void
-effects_error (effects_t *self, uint32_t session, uint64_t request, const char *code,
-               const char *text)
+effects_error (effects_t *self, uint32_t session, uint64_t request,
+               stint_error_cause_t cause, const char *text)
 {
     reply_t *reply = effects_add (self, STP_ERROR, session);
     reply->request = request;
-    reply->code = code;
+    reply->state = (uint16_t) cause;
+    reply->code = stint_error_code (cause);
     reply->text = text;
 }
 
 reply_t *
-effects_refuse (effects_t *self, const char *code, const char *text)
+effects_refuse (effects_t *self, stint_error_cause_t cause, const char *text)
 {
-    effects_error (self, self->session, self->request, code, text);
+    effects_error (self, self->session, self->request, cause, text);
     return &self->replies [self->count - 1];
 }
 
 reply_t *
-effects_full (effects_t *self, const char *text)
+effects_full (effects_t *self, refusal_t refusal)
 {
     reply_t *reply = effects_answer (self, STP_FULL);
     reply->delay_ms = RETRY_AFTER_MS;
-    reply->text = text;
+    reply->state = (uint16_t) refusal.cause;
+    reply->text = refusal.text;
     return reply;
 }
 

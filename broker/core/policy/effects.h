@@ -19,6 +19,7 @@
 
 #include "broker/core/journal/journal.h"
 #include "broker/core/state/right.h"
+#include "common/proto/stint_full.h"
 #include "common/proto/stint_wire.h"
 
 #define EFFECTS_MAX 8400    //  Most replies of one run
@@ -49,7 +50,8 @@ typedef struct {
     uint16_t state;     //  OUTCOME: a stint_state_t, or 0 for a place in the batch without
                         //  a task. HEARTBEAT: 1 for the first one of a connection.
                         //  ACCEPTED: 0, or an effects_many_t. PEEK: 1 output, 2 error.
-                        //  TASK: slot of what the task needs, 0: nothing
+                        //  TASK: slot of what the task needs, 0: nothing. ERROR, FULL: a
+                        //  stint_error_cause_t
     uint16_t attempts;  //  TASK: number of the attempt. OUTCOME: attempts begun
     uint32_t session;   //  Receiver
     union {
@@ -75,6 +77,7 @@ typedef struct {
     union {
         uint64_t fence;     //  TASK, REVOKE, STALE: fence of the attempt
         uint64_t cursor;    //  ACCEPTED, OUTCOME: cursor of the batch
+        uint64_t bound;     //  ACCEPTED of a selection: highest number that it includes
         uint64_t sequence;  //  ERROR: expected sequence number
         uint64_t delay_ms;  //  FULL: delay before a retry. Greeting, ACCEPTED of READY:
                             //  heartbeat interval
@@ -138,14 +141,30 @@ effects_due (const effects_t *self)
                    || self->replies [self->count - 1].brief));
 }
 
-//  Adds an ERROR, with a code for programs and a text for people. effects_refuse adds it
-//  for the message that is being answered.
-void effects_error (effects_t *self, uint32_t session, uint64_t request, const char *code,
-                    const char *text);
-reply_t *effects_refuse (effects_t *self, const char *code, const char *text);
+//  The result of a check that can refuse a request for several causes.
 
-//  Answers FULL: the request had no effect and may be repeated. The text is for people.
-reply_t *effects_full (effects_t *self, const char *text);
+typedef struct {
+    stint_error_cause_t cause;  //  For programs; STINT_ERROR_NONE: the check has passed
+    const char *text;           //  For people
+} refusal_t;
+
+#define REFUSAL(cause, text) ((refusal_t){STINT_ERROR_##cause, text})
+#define REFUSAL_NONE REFUSAL (NONE, NULL)
+
+//  Returns a refusal with this cause if there is a text, otherwise REFUSAL_NONE.
+refusal_t refusal_if (stint_error_cause_t cause, const char *text);
+
+//  Returns the refusal for a full table.
+refusal_t refusal_of_table (stint_full_t table);
+
+//  Adds an ERROR, with the code of its cause and a text for people. effects_refuse adds it
+//  for the message that is being answered.
+void effects_error (effects_t *self, uint32_t session, uint64_t request,
+                    stint_error_cause_t cause, const char *text);
+reply_t *effects_refuse (effects_t *self, stint_error_cause_t cause, const char *text);
+
+//  Answers FULL: the request had no effect and may be repeated.
+reply_t *effects_full (effects_t *self, refusal_t refusal);
 
 //  Adds an ACCEPTED reply that is sent when everything written so far is durable.
 //  effects_accept adds it for the message that is being answered.

@@ -32,7 +32,7 @@ full_tables_note_reply (core_t *core, int64_t now, const reply_t *reply)
 {
     if (reply->command != STP_FULL && reply->command != STP_ERROR)
         return;
-    stint_full_t table = stint_full_find (reply->text);
+    stint_full_t table = stint_full_of (reply->state);
     if (table != STINT_FULL_NONE)
         full_tables_note (core, now, table);
 }
@@ -62,7 +62,7 @@ s_has_room (core_t *core, int64_t now, stint_full_t table)
         case STINT_FULL_DEPENDENCIES:
             return HAS_ROOM (core->depends.edges);
         case STINT_FULL_STEPS:
-            return !step_import_full (core, &(step_import_t){.count = 1});
+            return !step_import_full (core, &(step_import_t){.count = 1}).cause;
         case STINT_FULL_CHILDREN:
             return children_may_begin (core, 1) && room_has_batch (core, now)
                    && room_has_group (core, now);

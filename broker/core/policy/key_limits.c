@@ -30,6 +30,7 @@ typedef struct {
     uint64_t bytes;  //  Setting key_bytes of the group
     bool full;       //  A key has no room for the push
     bool never;      //  A key would have no room even without other tasks
+    bool of_tasks;   //  That key is at key_tasks, and not at key_bytes
     size_t size;     //  Entries of `asked` that are used, a power of two
     s_asked_t asked [2 * STINT_LIST_MAX];  //  Hash table with linear probing
 } s_sum_t;
@@ -46,7 +47,7 @@ s_begin (s_sum_t *self, core_t *core, uint32_t group)
     self->bytes = GROUPS_SETTING (&core->groups, group, key_bytes);
     self->tasks = self->tasks ? self->tasks : ANY;
     self->bytes = self->bytes ? self->bytes : ANY;
-    self->full = self->never = false;
+    self->full = self->never = self->of_tasks = false;
     return self->tasks != ANY || self->bytes != ANY;
 }
 
@@ -101,13 +102,14 @@ key_limits_say (stint_words_t *words, const char *name, const lane_key_t *key, b
 //  Writes why a key has no room for the tasks of the push.
 
 static void
-s_tell (const s_sum_t *self, stint_bytes_t text, const s_asked_t *asked)
+s_tell (s_sum_t *self, stint_bytes_t text, const s_asked_t *asked)
 {
     stint_words_t *words = &self->core->words;
     const lane_key_t *key = &self->core->groups.lanes.keys.pool [asked->key];
     uint64_t there = self->never ? 0 : key->pending;
     bool tasks = there + asked->tasks > self->tasks;
     uint64_t most = tasks ? self->tasks : self->bytes;
+    self->of_tasks = tasks;
     key_string_t name;
     word_copy (name.text, sizeof name.text, text);
     words->size = 0;
@@ -168,9 +170,11 @@ key_limits_refuse (core_t *core, uint32_t group, const stint_message_t *message,
     s_add_up (&sum, record);
     groups_count_pending (&core->groups, task, true);
     if (sum.never)
-        effects_refuse (out, "invalid", core->words.text)->brief = true;
+        effects_refuse (out, STINT_ERROR_PUSH_TOO_LARGE, core->words.text)->brief = true;
     else if (sum.full)
-        effects_full (out, core->words.text)->brief = true;
+        effects_full (out, sum.of_tasks ? REFUSAL (KEY_TASKS, core->words.text)
+                                        : REFUSAL (KEY_BYTES, core->words.text))
+            ->brief = true;
     return sum.full;
 }
 

@@ -47,24 +47,26 @@ s_add (s_request_t *self, stint_bytes_t text)
     self->unknown += !dormant_pool_find (&needs->dormant, hash);
 }
 
-//  Notes a limit in the group, for alerts, and returns its error message.
+//  Notes a limit in the group, for alerts, and returns its refusal.
 
-static const char *
+static refusal_t
 s_note_limit (const s_request_t *self, int64_t now, stint_cause_t cause)
 {
     if (self->group)
         row_group (self->core, self->group)->full =
             (group_full_t){now, stint_cause_name (cause)};
-    return stint_cause_words (cause);
+    bool old = cause == STINT_CAUSE_CLUSTER_NEEDS;
+    return (refusal_t){old ? STINT_ERROR_OLD_CLUSTER : STINT_ERROR_MANY_NEEDS,
+                       stint_cause_words (cause)};
 }
 
-static const char *
+static refusal_t
 s_check (const s_request_t *self, int64_t now)
 {
     const core_t *core = self->core;
     const needs_t *needs = &core->groups.needs;
     if (self->added == 0)
-        return NULL;
+        return REFUSAL_NONE;
     if (needs_count_group (needs, self->group) + self->added > self->max)
         return s_note_limit (self, now, STINT_CAUSE_GROUP_NEEDS);
     if (needs_count (needs) + self->added > NEEDS_MAX)
@@ -72,7 +74,7 @@ s_check (const s_request_t *self, int64_t now)
     if (self->unknown > 0 && !core_may_write (core, RECORD_MANY_NEEDS)
         && needs_count_with_dormant (needs) + self->unknown > self->max)
         return s_note_limit (self, now, STINT_CAUSE_CLUSTER_NEEDS);
-    return NULL;
+    return REFUSAL_NONE;
 }
 
 bool
@@ -86,17 +88,17 @@ need_limits_refuse (core_t *core, int64_t now, uint32_t group, const record_push
         if (push->tasks [index].own)
             s_add (&request, push->tasks [index].terms.needs);
     }
-    const char *error = s_check (&request, now);
-    if (!error)
+    refusal_t error = s_check (&request, now);
+    if (!error.cause)
         return false;
     if (request.count > request.max)
-        effects_refuse (out, "invalid", error);
+        effects_refuse (out, error.cause, error.text);
     else
         effects_full (out, error);
     return true;
 }
 
-const char *
+refusal_t
 need_limits_check (core_t *core, int64_t now, uint32_t group, stint_bytes_t text)
 {
     s_request_t request;
@@ -105,7 +107,7 @@ need_limits_check (core_t *core, int64_t now, uint32_t group, stint_bytes_t text
     return s_check (&request, now);
 }
 
-const char *
+refusal_t
 need_limits_check_retry (core_t *core, int64_t now, const task_t *task)
 {
     return need_limits_check (core, now, task->group,

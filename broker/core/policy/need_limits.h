@@ -21,10 +21,9 @@
 bool need_limits_refuse (core_t *core, int64_t now, uint32_t group,
                          const record_pushed_t *push, effects_t *out);
 
-//  Return null when there is room for one more task with this need, or for the retry of a
-//  task. Otherwise they note the limit in the group, and return a static error message.
-const char *need_limits_check (core_t *core, int64_t now, uint32_t group,
-                               stint_bytes_t text);
-const char *need_limits_check_retry (core_t *core, int64_t now, const task_t *task);
+//  Check that there is room for one more task with this need, or for the retry of a task.
+//  Otherwise they note the limit in the group.
+refusal_t need_limits_check (core_t *core, int64_t now, uint32_t group, stint_bytes_t text);
+refusal_t need_limits_check_retry (core_t *core, int64_t now, const task_t *task);
 
 #endif

@@ -24,16 +24,17 @@ origin_refuse (const core_t *core, const stint_message_t *message, effects_t *ou
         return false;
     const task_t *task = s_original (core, message);
     if (message->list_count != 1)
-        effects_refuse (out, "invalid", "a push that moves a task has only that one");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "a push that moves a task has only that one");
     else if (task->state != STINT_RUNNING || task->fence != message->worker
              || !permission_claims (core, out->session, task->id))
         effects_refuse (
-            out, "ended",
+            out, STINT_ERROR_TASK_ENDED,
             "the attempt of the task to be moved is over, or not one of this key");
     else if (message->state
              && row_group (core, task->group)->dead_letters
                     != groups_key (&core->groups, message->group))
-        effects_refuse (out, "denied",
+        effects_refuse (out, STINT_ERROR_NO_RIGHT,
                         "the description of the task's group does not name this group for "
                         "dead letters");
     else

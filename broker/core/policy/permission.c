@@ -228,7 +228,7 @@ permission_refuse (core_t *core, uint32_t session, stint_message_t *message, eff
         return false;
     core->totals.denied++;
     s_note_denied (core, message);
-    effects_refuse (out, "denied", fault);
+    effects_refuse (out, STINT_ERROR_NO_RIGHT, fault);
     return true;
 }
 

@@ -33,7 +33,7 @@ quota_refuse_step (const core_t *core, const task_t *task, uint64_t bytes,
         return false;
     bytes -= replaced;
     if (steps_of (&core->steps, task->id)->bytes + bytes > asker->max_bytes) {
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_QUOTA,
                         "the steps and messages of the task would have more bytes than the "
                         "key's max_bytes");
         return true;
@@ -46,7 +46,7 @@ quota_refuse_step (const core_t *core, const task_t *task, uint64_t bytes,
     bytes_only.max_tasks = 0;
     const char *full = permission_full (core, &bytes_only, 0, bytes);
     if (full)
-        effects_full (out, full);
+        effects_full (out, REFUSAL (QUOTA, full));
     return full != NULL;
 }
 

@@ -8,17 +8,17 @@
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/state/footprint.h"
 
-#define REFUSAL(entries, remedy)                                                           \
+#define QUOTA_TEXT(entries, remedy)                                                        \
     "the key has as many " entries                                                         \
     " as its quota allows while the broker is short of room for them: " remedy
 
-static const char s_keys [] = REFUSAL (
+static const char s_keys [] = QUOTA_TEXT (
     "reserved keys", "wait until their unique_for is over, or have their group removed");
 static const char s_results [] =
-    REFUSAL ("results", "seal their batches, and collect them");
+    QUOTA_TEXT ("results", "seal their batches, and collect them");
 static const char s_batches [] =
-    REFUSAL ("batches", "seal them, and collect their results");
-static const char s_schedules [] = REFUSAL ("schedules", "remove one");
+    QUOTA_TEXT ("batches", "seal them, and collect their results");
+static const char s_schedules [] = QUOTA_TEXT ("schedules", "remove one");
 
 static bool
 s_is_scarce (uint64_t taken, uint64_t room)

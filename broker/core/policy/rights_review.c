@@ -86,8 +86,8 @@ s_review_watches (core_t *core, effects_t *out)
                 continue;
             if (effects_due (out))
                 return false;
-            effects_error (out, pool [slot].session, pool [slot].request, "denied",
-                           s_denied);
+            effects_error (out, pool [slot].session, pool [slot].request,
+                           STINT_ERROR_NO_RIGHT, s_denied);
             watch_list_remove (lists [index], pool, slot);
             watch_pool_remove (&core->watches, slot);
         }
@@ -110,7 +110,7 @@ s_review_batches (core_t *core, effects_t *out)
             continue;
         if (effects_due (out))
             return false;
-        effects_error (out, session, pool [slot].request, "denied", s_denied);
+        effects_error (out, session, pool [slot].request, STINT_ERROR_NO_RIGHT, s_denied);
         batches_collect (&core->batches, slot, 0, 0, 0);
     }
     return true;

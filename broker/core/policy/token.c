@@ -152,11 +152,12 @@ token_query (core_t *core, int64_t now, const stint_message_t *message, effects_
     uint32_t slot = s_find (core, now, groups_find (&core->groups, message->group), &token);
     reserved_record_t read;
     if (!slot) {
-        effects_refuse (out, "unknown", "no push to this group has the token");
+        effects_refuse (out, STINT_ERROR_NO_TOKEN, "no push to this group has the token");
         return;
     }
     if (disk_is_stalled (core) || !reserved_record_read (&read, core, slot)) {
-        effects_full (out, "the broker cannot read the token from its store now");
+        effects_full (out, REFUSAL (STORE_UNREADABLE,
+                                    "the broker cannot read the token from its store now"));
         return;
     }
     const record_token_t *found = &read.record.token;

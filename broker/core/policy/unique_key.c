@@ -9,6 +9,7 @@
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/token.h"
 #include "broker/core/state/reserved_record.h"
+#include "broker/core/state/task_meta.h"
 #include "common/proto/stint_task_options.h"
 #include "common/text/stint_words.h"
 
@@ -147,21 +148,21 @@ unique_key_taken (const unique_key_t *self)
 static void
 s_refuse (const core_t *core, uint64_t task, const char *text, effects_t *out)
 {
-    reply_t *reply = effects_refuse (out, "taken", text);
+    reply_t *reply = effects_refuse (out, STINT_ERROR_KEY_TAKEN, text);
     reply->id = task;
     reply->durable = task >= journal_durable_id (core->journal);
 }
 
 void
 unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
-                   const stint_message_t *message, const char *full, effects_t *out)
+                   const stint_message_t *message, refusal_t full, effects_t *out)
 {
     uint64_t task = self->holder;
     if (self->then == TERMS_REFUSE || self->then == TERMS_FOLLOW) {
         s_refuse (core, task, "another task of the group has this unique key", out);
         return;
     }
-    if (full) {
+    if (full.cause) {
         effects_full (out, full);
         return;
     }
@@ -204,6 +205,23 @@ unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
             newest = row_task (core, slot)->id;
     }
     return newest;
+}
+
+//  The stored reason of a cancellation is the only record of a replacement.
+
+uint32_t
+unique_key_successor (const core_t *core, const right_t *asker, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    if (task->state != STINT_CANCELLED)
+        return slot;
+    stint_bytes_t reason = task_bytes (core, task->result);
+    size_t size = strlen (STINT_REPLACED_BY);
+    if (reason.size < size || memcmp (reason.data, STINT_REPLACED_BY, size) != 0)
+        return slot;
+    uint64_t id = unique_key_task (core, asker, task->group,
+                                   kinds_unique (&core->groups.kinds, task));
+    return id ? tasks_find (&core->tasks, id) : slot;
 }
 
 //  ---------------------------------------------------------------------------------
@@ -257,7 +275,7 @@ unique_key_refuse_retry (const core_t *core, int64_t now, const task_t *task,
 {
     uint64_t other = s_other (core, now, task);
     if (!other) {
-        effects_full (out, stint_full_text (STINT_FULL_KEYS));
+        effects_full (out, refusal_of_table (STINT_FULL_KEYS));
         return;
     }
     s_refuse (core, other, "another task of the group has the unique key of this one", out);

@@ -35,10 +35,14 @@ bool unique_key_has_room (const core_t *core, uint64_t count);
 bool unique_key_taken (const unique_key_t *self);
 
 //  Answers a push whose unique key is taken: with ERROR, or with the number of the task
-//  that has the key, which is recorded as the answer. If `full` is not null, answers FULL
-//  with that text instead. TERMS_FOLLOW gets ERROR, so that its payload is never dropped.
+//  that has the key, which is recorded as the answer. If `full` has a cause, answers FULL
+//  instead. TERMS_FOLLOW gets ERROR, so that its payload is never dropped.
 void unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
-                        const stint_message_t *message, const char *full, effects_t *out);
+                        const stint_message_t *message, refusal_t full, effects_t *out);
+
+//  Returns the slot of the task that has the unique key of a task now, if a push has
+//  replaced that task; otherwise returns `slot`.
+uint32_t unique_key_successor (const core_t *core, const right_t *asker, uint32_t slot);
 
 //  Cancels the task that a push of `bytes` bytes replaces. The end of the replaced task and
 //  the push are recorded in one block, so that a crash loses both or none.

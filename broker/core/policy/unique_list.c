@@ -97,10 +97,9 @@ unique_list_taken (const unique_list_t *self)
 //  replaced cannot name a task whose key is free at its successor.
 
 void
-unique_list_answer (core_t *core, const unique_list_t *self, const char *full,
-                    effects_t *out)
+unique_list_answer (core_t *core, const unique_list_t *self, refusal_t full, effects_t *out)
 {
-    if (self->found > 0 && full) {
+    if (self->found > 0 && full.cause) {
         effects_full (out, full);
         return;
     }

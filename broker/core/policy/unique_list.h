@@ -29,8 +29,8 @@ unique_list_t unique_list_look (core_t *core, int64_t now, uint32_t group,
 bool unique_list_taken (const unique_list_t *self);
 
 //  Answers such a list, directly after unique_list_look. If the answer needs a record and
-//  `full` is not null, answers FULL with that text instead.
-void unique_list_answer (core_t *core, const unique_list_t *self, const char *full,
+//  `full` has a cause, answers FULL instead.
+void unique_list_answer (core_t *core, const unique_list_t *self, refusal_t full,
                          effects_t *out);
 
 #endif

@@ -157,7 +157,7 @@ s_explain_disk_full (explain_t *self)
     explain_add (self, self->task
                            ? "the disk of the broker's store has no room for results: "
                              "no task starts until there is space"
-                           : disk_lacks (self->core, 0));
+                           : disk_lacks (self->core, 0).text);
     explain_gate (self, "disk_full");
     explain_number (self, FIELD_NEEDED, disk_reserve (self->core));
 }

@@ -22,6 +22,7 @@
 #include "broker/core/state/task_meta.h"
 #include "broker/core/steps/query_export.h"
 #include "broker/core/steps/query_recap.h"
+#include "common/proto/stint_capability.h"
 
 #define LANES_MAX 256    //  Most lanes of a group checked
 #define AGAIN_MAX 1024   //  Most retried or delayed tasks of a group compared
@@ -601,6 +602,27 @@ s_batches (core_t *core, const right_t *asker, uint32_t group,
 //  ---------------------------------------------------------------------------------
 //  The broker
 
+#define CAPABILITY(constant, name, version, meaning) {name, version},
+
+static void
+s_capabilities (core_t *core)
+{
+    static const struct {
+        const char *name;
+        uint64_t version;
+    } rows [] = {STINT_CAPABILITIES (CAPABILITY)};
+    uint32_t count = 0;
+    stint_write_text (&core->state, FIELD_CAPABILITIES);
+    size_t list = stint_write_array_open (&core->state);
+    for (size_t index = 0; index < sizeof rows / sizeof *rows; index++) {
+        if (!core_may_write (core, rows [index].version))
+            continue;
+        stint_write_text (&core->state, rows [index].name);
+        count++;
+    }
+    stint_write_array_close (&core->state, list, count);
+}
+
 static void
 s_ping (core_t *core, int64_t now)
 {
@@ -610,6 +632,7 @@ s_ping (core_t *core, int64_t now)
     query_number (&core->state, FIELD_EPOCH, core->epoch);
     query_number (&core->state, FIELD_UPTIME, query_span (core->started_at, now));
     query_number (&core->state, FIELD_STALLED, core->disk.stalled_ms);
+    s_capabilities (core);
     stint_write_map_close (&core->state, map);
 }
 

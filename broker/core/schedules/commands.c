@@ -26,6 +26,9 @@
 #define NEXT_OPEN UINT64_MAX  //  The message does not say when the schedule runs first
 #define NEXT_MOST 253402300799999u  //  End of the year 9999, in ms since 1970
 
+static const char s_unknown [] =
+    "f of a schedule has line, zone, rule, missed, by and next, and nothing else";
+
 //  Reads all fields of a SCHEDULE message except the group. `next` is when a new schedule
 //  runs first, in ms since 1970; 0: it begins paused.
 
@@ -55,8 +58,7 @@ s_read_words (const stint_message_t *message, record_timetable_t *record,
         else if (word_is (name, "by"))
             record->by = value;
         else
-            return "f of a schedule has line, zone, rule, missed, by and next, and nothing "
-                   "else";
+            return s_unknown;
     }
     return reader.bad ? "line, zone, rule, missed and by of a schedule are texts, and next "
                         "is a number"
@@ -208,6 +210,18 @@ s_go_on (const timetable_t *timetable, const timetable_row_t *row, int64_t now,
     record->schedule = state;
 }
 
+//  Checks that there is room for another schedule.
+
+static refusal_t
+s_check_room (const core_t *core, const right_t *asker)
+{
+    if (core->timetable.rows.count == core->timetable.rows.capacity)
+        return refusal_of_table (STINT_FULL_SCHEDULES);
+    if (!memory_budget_has_row (core, sizeof (timetable_row_t)))
+        return refusal_of_table (STINT_FULL_MEMORY);
+    return refusal_if (STINT_ERROR_QUOTA, quota_left_full_schedule (core, asker));
+}
+
 static void
 s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -216,36 +230,32 @@ s_set (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
     timetable_reach (timetable, &record.schedule, now);
     uint64_t next = NEXT_OPEN;
     const char *fault = s_read (out->asker, message, &record, &next);
-    if (!fault && record.meta.size > 0)
-        fault = origin_is_claimed (out->asker, record.meta)
-                    ? "tasks of a schedule have no " STINT_META_SENDER
-                      " or " STINT_META_SOURCE
-                    : core_refuse_meta (core);
+    if (!fault && record.meta.size > 0 && origin_is_claimed (out->asker, record.meta))
+        fault = "tasks of a schedule have no " STINT_META_SENDER " or " STINT_META_SOURCE;
     if (!fault && message->group.size == 0)
         fault = "a schedule needs g, the group of its tasks";
     uint32_t slot = timetable_find (timetable, message->name);
     if (!fault && !slot)
         fault = s_begin (timetable, next, &record);
     if (fault) {
-        effects_refuse (out, "invalid", fault)->brief = record.meta.size > 0;
+        effects_refuse (
+            out, fault == s_unknown ? STINT_ERROR_UNKNOWN_OPTION : terms_cause (fault),
+            fault);
         return;
     }
-    if (core_refuse_record (core, &record.head, out))
+    const char *old = record.meta.size > 0 ? core_refuse_meta (core) : NULL;
+    if (old)
+        effects_refuse (out, STINT_ERROR_OLD_CLUSTER, old)->brief = true;
+    if (old || core_refuse_record (core, &record.head, out))
         return;
-    if (!slot && timetable->rows.count == timetable->rows.capacity) {
-        effects_full (out, stint_full_text (STINT_FULL_SCHEDULES));
-        return;
-    }
-    const char *full = slot ? NULL : quota_left_full_schedule (core, out->asker);
-    if (!slot && !memory_budget_has_row (core, sizeof (timetable_row_t)))
-        full = stint_full_text (STINT_FULL_MEMORY);
-    if (full) {
+    refusal_t full = slot ? REFUSAL_NONE : s_check_room (core, out->asker);
+    if (full.cause) {
         effects_full (out, full);
         return;
     }
     record.group = core_group (core, message->group);
     if (!record.group) {
-        effects_full (out, stint_full_text (STINT_FULL_GROUPS));
+        effects_full (out, refusal_of_table (STINT_FULL_GROUPS));
         return;
     }
     if (slot)
@@ -289,10 +299,10 @@ core_on_schedule (core_t *core, int64_t now, stint_message_t *message, effects_t
         return;
     }
     if (!known)
-        effects_refuse (out, "invalid",
+        effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
                         "o is \"set\", \"remove\", \"pause\" or \"resume\"");
     else if (!slot)
-        effects_refuse (out, "unknown", "no such schedule");
+        effects_refuse (out, STINT_ERROR_NO_SCHEDULE, "no such schedule");
     else {
         if (word_is (what, "remove"))
             s_remove (core, slot);
@@ -316,7 +326,7 @@ s_has_terms_room (core_t *core, int64_t now, const timetable_row_t *row)
     if (row->terms_size == 0)
         return true;
     terms_unpack (&terms, &reader);
-    return !need_limits_check (core, now, row->group, terms.needs)
+    return !need_limits_check (core, now, row->group, terms.needs).cause
            && key_limits_room (core, row->group, terms.key, row->body_size)
            && quota_has_room (core, terms.by, row->body_size + row->meta_size);
 }

@@ -47,6 +47,7 @@ typedef struct {
     uint64_t id;        //  The task; 0 when the slot is free
     uint64_t request;   //  Number of the request
     uint32_t session;   //  Session of the client
+    bool follows;       //  The client waits for the task's unique key
     stint_node_t node;  //  Link in the list of all watches, or of those to be answered
 } watch_t;
 

@@ -78,7 +78,7 @@ s_begin (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     if (begins && rewind_doubts (core, row_task (core, ask->task))) {
         ask->fence = 0;
         s_record (core, now, ask, STEP_BEGUN);
-        effects_refuse (out, "begun",
+        effects_refuse (out, STINT_ERROR_STEP_BEGUN,
                         "the broker was restored from a backup, and the step may have run "
                         "after it was taken");
         return;
@@ -118,7 +118,8 @@ s_end (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     //  earlier one
     bool continues = step->of_batch && step->fence != ask->fence;
     if (ask->step && step->kind != STEP_ASKED && !own && !continues)
-        effects_refuse (out, "used", "another command has recorded something by this name");
+        effects_refuse (out, STINT_ERROR_STEP_USED,
+                        "another command has recorded something by this name");
     else if (ask->step || ask_add (core, ask, out)) {
         step = steps_row (&core->steps, ask->step);
         if (!step_is_outcome (step->kind))
@@ -153,17 +154,20 @@ s_fail (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     const step_t *step = steps_row (&core->steps, ask->step);
     bool last = ask->delay == UINT64_MAX;
     if (ask->try == 0 || ask->try > UINT16_MAX)
-        effects_refuse (out, "invalid", "a step has 1 to 65535 attempts");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "a step has 1 to 65535 attempts");
     else if (!last && ask->delay > RECORD_SPAN_MAX)
-        effects_refuse (out, "invalid", "the backoff of the step is too long");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "the backoff of the step is too long");
     else if (step->kind == STEP_CHECKPOINT)
-        effects_refuse (out, "invalid", "a checkpoint of the task has this name");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "a checkpoint of the task has this name");
     else if (step->kind == STEP_BEGUN)
         effects_refuse (
-            out, "invalid",
+            out, STINT_ERROR_INVALID_VALUE,
             "the failure of an at-most-once step cannot be caught: a person has to decide");
     else if (step->fence == ask->fence && step->use && step->use != ask->use)
-        effects_refuse (out, "used", "another command has recorded something by this name");
+        effects_refuse (out, STINT_ERROR_STEP_USED,
+                        "another command has recorded something by this name");
     else if (!ask->step && !ask_add (core, ask, out))
         return;
     else if (!last)
@@ -193,7 +197,7 @@ s_read_value (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     bool known = steps_row (&core->steps, ask->step)->kind == STEP_CHECKPOINT;
     (void) now;
     if (ask->step && !known) {
-        effects_refuse (out, "invalid", "a step of the task has this name");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "a step of the task has this name");
         return;
     }
     if (known)
@@ -226,7 +230,7 @@ static void
 s_write_value (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     if (ask->step && steps_row (&core->steps, ask->step)->kind != STEP_CHECKPOINT)
-        effects_refuse (out, "invalid", "a step of the task has this name");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "a step of the task has this name");
     else if (ask->step || ask_add (core, ask, out)) {
         record_step_t record = RECORD (STEP);
         s_compare (core, ask, &record);
@@ -245,9 +249,11 @@ s_give (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     bool waits = wait_holds (core, ask->task);
     bool known = ask->step != 0;
     if (task->state == STINT_DONE)
-        effects_refuse (out, "ended", "the task has ended well, and has no steps any more");
+        effects_refuse (out, STINT_ERROR_TASK_ENDED,
+                        "the task has ended well, and has no steps any more");
     else if (task->state == STINT_RUNNING)
-        effects_refuse (out, "invalid", "the task is running: cancel it before that");
+        effects_refuse (out, STINT_ERROR_TASK_STATE,
+                        "the task is running: cancel it before that");
     else if (s_exceeds_quota (core, ask, true, out))
         return;
     else if (ask->step || ask_add (core, ask, out)) {
@@ -307,21 +313,25 @@ s_admit (core_t *core, step_ask_t *ask, bool leaves, effects_t *out)
 {
     const task_t *task = row_task (core, ask->task);
     if (ask->use == 0)
-        effects_refuse (out, "invalid", "w is a random number, and not 0");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "w is a random number, and not 0");
     else if (task->state == STINT_RUNNING && task->fence == ask->fence
              && revoke_holds_steps (core, task))
-        effects_full (out, "an old program of this task may still run");
+        effects_full (
+            out, REFUSAL (STEP_NOT_READY, "an old program of this task may still run"));
     else if (task->fence == ask->fence && !leaves && leave_is_suspended (core, task))
-        effects_refuse (out, "stale", "the program has left this attempt for its waits");
+        effects_refuse (out, STINT_ERROR_ATTEMPT_ENDED,
+                        "the program has left this attempt for its waits");
     else if (task->state == STINT_RUNNING && task->fence == ask->fence) {
         steps_begin (&core->steps, ask->id, ask->fence);
         ask->step = steps_find (&core->steps, ask->id, ask->name);
         return leaves || ask->value.size == 0 || !s_exceeds_quota (core, ask, false, out);
     }
     else if (lease_unrecorded (core, ask->task, ask->fence))
-        effects_full (out, "the worker of this task has not reconnected yet");
+        effects_full (out, REFUSAL (STEP_NOT_READY,
+                                    "the worker of this task has not reconnected yet"));
     else
-        effects_refuse (out, "stale", "this attempt of the task has ended");
+        effects_refuse (out, STINT_ERROR_ATTEMPT_ENDED,
+                        "this attempt of the task has ended");
     return false;
 }
 
@@ -330,17 +340,17 @@ core_on_step (core_t *core, int64_t now, stint_message_t *message, effects_t *ou
 {
     step_ask_t ask;
     size_t index = 0;
-    const char *fault = ask_read (core, out->asker, message, &ask);
+    refusal_t fault = ask_read (core, out->asker, message, &ask);
     while (index < OPERATIONS && !word_is (message->operation, s_operations [index].name))
         index++;
     ask.ordered = index < OPERATIONS && s_operations [index].sender == BY_NEW_PROGRAM;
-    //  Programs recognize an older broker by this text, and then use the older operations
+    //  For this cause, programs use the older operations
     if (index == OPERATIONS || (ask.ordered && !core_may_write (core, RECORD_MANY_NEEDS)))
-        fault = "o of a step is unknown";
-    if (fault)
-        effects_refuse (out, "invalid", fault);
+        fault = REFUSAL (UNKNOWN_OPERATION, "o of a step is unknown");
+    if (fault.cause)
+        effects_refuse (out, fault.cause, fault.text);
     else if (!ask.task)
-        effects_refuse (out, "unknown",
+        effects_refuse (out, STINT_ERROR_NO_TASK,
                         ask.key.size > 0
                             ? "no unfinished task of the group has this unique key"
                             : "no such task");

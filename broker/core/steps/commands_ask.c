@@ -58,7 +58,7 @@ ask_read_case (stint_reader_t *reader, step_ask_t *one)
                                                "0-9 . _ -, not beginning with . or -";
 }
 
-const char *
+refusal_t
 ask_read (const core_t *core, const right_t *asker, stint_message_t *message,
           step_ask_t *ask)
 {
@@ -67,22 +67,24 @@ ask_read (const core_t *core, const right_t *asker, stint_message_t *message,
     ask->group = message->group;
     stint_reader_t reader = stint_reader_of (message->fields);
     if (message->fields.size > 0 && (!s_read_fields (&reader, ask) || ask->name.size > 0))
-        return "f of a step has an unknown field";
+        return REFUSAL (UNKNOWN_OPTION, "f of a step has an unknown field");
     ask->name = message->name;
     stint_item_t item = {.id = 0};
     if (stint_wire_next (message, &item))
         ask->value = item.body;
     if (reader.bad || message->list.bad || message->list_count > 1)
-        return "the step is not as PROTOCOL.md says";
+        return REFUSAL (
+            INVALID_VALUE,
+            "a value in f of the step has the wrong type, or t is not one payload");
     if (!stint_wire_name_valid (message->name))
-        return "the name of a step is 1 to 64 of A-Z a-z 0-9 . _ -, not beginning with . "
-               "or -";
+        return REFUSAL (INVALID_VALUE, "the name of a step is 1 to 64 of A-Z a-z 0-9 . _ "
+                                       "-, not beginning with . or -");
     if (ask->key.size > 0 && word_is (message->operation, "send"))
         ask->id = unique_key_task (core, asker, groups_find (&core->groups, ask->group),
                                    ask->key);
     ask->task = tasks_find (&core->tasks, ask->id);
     ask->step = steps_find (&core->steps, ask->id, message->name);
-    return NULL;
+    return REFUSAL_NONE;
 }
 
 //  An answer with a value waits only for the block of that value. So it must not tell of a
@@ -158,7 +160,8 @@ ask_may_open (const core_t *core, const step_ask_t *ask, effects_t *out)
         count += step_is_own (pool [slot].kind) && pool [slot].kind != STEP_RETRIES
                  && pool [slot].use && pool [slot].fence == ask->fence;
     if (count >= STEPS_OPEN)
-        effects_refuse (out, "invalid", "at most 100 steps of a task wait at once");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "at most 100 steps of a task wait at once");
     return count < STEPS_OPEN;
 }
 
@@ -229,17 +232,17 @@ ask_add (core_t *core, step_ask_t *ask, effects_t *out)
 {
     if (steps_of (&core->steps, ask->id)->steps.count >= STEPS_OF_TASK) {
         effects_refuse (
-            out, "invalid",
+            out, STINT_ERROR_INVALID_VALUE,
             "a task has at most 100000 steps: write a checkpoint in a long loop");
         return false;
     }
     if (!ask->step && !memory_budget_has (core, MEMORY_FOR_REST)) {
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+        effects_full (out, refusal_of_table (STINT_FULL_MEMORY));
         return false;
     }
     ask->step = steps_ensure (&core->steps, ask->id, ask->name);
     if (!ask->step)
-        effects_full (out, stint_full_text (STINT_FULL_STEPS));
+        effects_full (out, refusal_of_table (STINT_FULL_STEPS));
     else {
         apply_steps_join (core, ask->task);
         steps_of (&core->steps, ask->id)->fence = ask->fence;
@@ -247,29 +250,29 @@ ask_add (core_t *core, step_ask_t *ask, effects_t *out)
     return ask->step != 0;
 }
 
-//  Returns null when there is room for a step to begin, or else the refusal. The last rows
+//  Checks that there is room for a step to begin. The last rows
 //  are for tasks that have steps already, because only their end makes room, and then for
 //  results.
 
-static const char *
+static refusal_t
 s_full_of (const core_t *core, const step_ask_t *ask)
 {
     const step_pool_t *steps = &core->steps.steps;
     bool begun = steps_of (&core->steps, ask->id)->id;
     if (steps->capacity - steps->count <= steps->capacity / (begun ? 64 : 16))
-        return stint_full_row (STINT_FULL_STEPS)->early;
+        return REFUSAL (FULL_STEPS, stint_full_row (STINT_FULL_STEPS)->early);
     return memory_budget_has (core, begun ? MEMORY_FOR_NEXT_STEP : MEMORY_FOR_FIRST_STEP)
-               ? NULL
-               : stint_full_text (STINT_FULL_MEMORY);
+               ? REFUSAL_NONE
+               : refusal_of_table (STINT_FULL_MEMORY);
 }
 
 bool
 ask_enter (core_t *core, step_ask_t *ask, effects_t *out)
 {
-    const char *full = ask->step ? NULL : s_full_of (core, ask);
-    if (full) {
+    refusal_t full = ask->step ? REFUSAL_NONE : s_full_of (core, ask);
+    if (full.cause) {
         //  A program that waited here would keep its worker from tasks that can end
-        effects_refuse (out, "later", full);
+        effects_refuse (out, full.cause, full.text);
         return false;
     }
     if (!ask->step && !ask_add (core, ask, out))
@@ -277,17 +280,18 @@ ask_enter (core_t *core, step_ask_t *ask, effects_t *out)
     const step_t *step = steps_row (&core->steps, ask->step);
     bool here = step->fence == ask->fence;
     if (step->kind == STEP_CHECKPOINT)
-        effects_refuse (out, "invalid", "a checkpoint of the task has this name");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "a checkpoint of the task has this name");
     else if (here && step->use && step->use != ask->use)
         effects_refuse (
-            out, "used",
+            out, STINT_ERROR_STEP_USED,
             "the program has used this name before: number the steps of a loop");
     else if (step->kind == STEP_BEGUN && !here)
         effects_refuse (
-            out, "begun",
+            out, STINT_ERROR_STEP_BEGUN,
             "an earlier attempt has begun this step, and may have done its work");
     else if (step->kind == STEP_FAILED && !ask->ordered)
-        effects_refuse (out, "later",
+        effects_refuse (out, STINT_ERROR_OLD_WORKER,
                         "the step has a recorded failure, which this program cannot read: "
                         "upgrade stint on this worker");
     else if (!step_is_outcome (step->kind)) {

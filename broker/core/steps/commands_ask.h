@@ -33,10 +33,9 @@ typedef struct {
     bool ordered;          //  The program knows failures and the numbers of outcomes
 } step_ask_t;
 
-//  Reads the name, the value and the map `f` of a message. Returns null, or an error
-//  message.
-const char *ask_read (const core_t *core, const right_t *asker, stint_message_t *message,
-                      step_ask_t *ask);
+//  Reads the name, the value and the map `f` of a message.
+refusal_t ask_read (const core_t *core, const right_t *asker, stint_message_t *message,
+                    step_ask_t *ask);
 
 //  Reads the next case of `first`. Returns null, or an error message.
 const char *ask_read_case (stint_reader_t *reader, step_ask_t *one);

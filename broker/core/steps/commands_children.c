@@ -47,7 +47,7 @@ s_refuse_batch (core_t *core, const step_ask_t *ask, const char *why, effects_t 
     stint_words_number (&core->words, ask->id);
     stint_words_add (&core->words, " --from ");
     stint_words_add (&core->words, name);
-    effects_refuse (out, "ended", core->words.text)->brief = true;
+    effects_refuse (out, STINT_ERROR_CHILDREN_GONE, core->words.text)->brief = true;
 }
 
 //  Returns the slot of the batch that a step owns; or 0, after a refusal.
@@ -93,7 +93,8 @@ s_begin_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     uint32_t depth = children_depth (core, ask->task);
     if (depth > STEPS_DEPTH) {
-        effects_refuse (out, "invalid", "children are at most 8 levels deep");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "children are at most 8 levels deep");
         return;
     }
     if (!ask_may_open (core, ask, out))
@@ -101,7 +102,8 @@ s_begin_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     uint32_t batch =
         children_may_begin (core, depth) ? s_create (core, out->asker, now, ask) : 0;
     if (!batch) {
-        effects_refuse (out, "later", stint_full_text (STINT_FULL_CHILDREN));
+        effects_refuse (out, STINT_ERROR_FULL_CHILDREN,
+                        stint_full_text (STINT_FULL_CHILDREN));
         return;
     }
     s_record_batch (core, now, ask, STEP_CHILDREN, batch);
@@ -127,7 +129,8 @@ s_continue (core_t *core, step_ask_t *ask, uint32_t slot, effects_t *out)
         return;
     }
     if (batch->flags & BATCH_ABORTING) {
-        effects_full (out, "the children of the step are still being cancelled");
+        effects_full (out, REFUSAL (STEP_NOT_READY,
+                                    "the children of the step are still being cancelled"));
         return;
     }
     if (reopens)
@@ -144,7 +147,7 @@ void
 ask_children (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     if (ask->group.size == 0) {
-        effects_refuse (out, "invalid", "g is the group of the children");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "g is the group of the children");
         return;
     }
     if (!ask_enter (core, ask, out))
@@ -175,14 +178,15 @@ ask_join (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
 {
     const step_t *step = steps_row (&core->steps, ask->step);
     if (!step->of_batch && !(ask->ordered && step_is_outcome (step->kind))) {
-        effects_refuse (out, "invalid", "the step has no children");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, "the step has no children");
         return;
     }
     uint32_t batch = ask_enter (core, ask, out) ? s_own_batch (core, ask, out) : 0;
     if (!batch)
         return;
     if (!(row_batch (core, batch)->flags & BATCH_SEALED)) {
-        effects_refuse (out, "invalid", "the batch of the children is not sealed");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "the batch of the children is not sealed");
         return;
     }
     if (ask->ordered) {

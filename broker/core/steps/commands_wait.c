@@ -78,7 +78,8 @@ s_finish (core_t *core, int64_t now, step_ask_t *ask, uint32_t message, effects_
 {
     record_step_t record = RECORD (STEP);
     if (message && !s_copy (core, message, &ask->value)) {
-        effects_full (out, "the message cannot be read from the disk now");
+        effects_full (out, REFUSAL (STORE_UNREADABLE,
+                                    "the message cannot be read from the disk now"));
         return;
     }
     if (message)
@@ -101,7 +102,7 @@ ask_wait (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     record_step_t record = RECORD (STEP, .awaited = ask->event);
     const char *fault = s_decide (core, now, ask, &record.until);
     if (fault) {
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
         return;
     }
     if (!ask_enter (core, ask, out))
@@ -227,7 +228,7 @@ ask_watch (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     const char *fault = ask->cases.size > 0 ? s_decide_cases (core, since, ask, &record)
                                             : s_decide (core, since, ask, &record.until);
     if (fault) {
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
         return;
     }
     if (known && ask->cases.size == 0)
@@ -270,12 +271,13 @@ ask_suspend (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     while (open && ask->value.size > 0)
         open = s_is_watched (core, ask, step_split (&ask->value, ' '));
     if (!ask->step)
-        effects_refuse (out, "invalid", "n of suspend is a wait of the task");
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
+                        "n of suspend is a wait of the task");
     else if ((open && leave_is_suspended (core, task))
              || leave_suspend (core, now, task, open ? STEPS_NEVER : now))
         ask_tell (core, ask, STINT_DELAYED, out);
     else
-        effects_full (out, stint_full_text (STINT_FULL_STEPS));
+        effects_full (out, refusal_of_table (STINT_FULL_STEPS));
 }
 
 //  ---------------------------------------------------------------------------------
@@ -358,17 +360,18 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     record.name = ask->name;
     record.value = ask->value;
     if (task->state == STINT_DONE || task->state == STINT_CANCELLED)
-        effects_refuse (out, "ended", "the task has ended, and takes no messages");
+        effects_refuse (out, STINT_ERROR_TASK_ENDED,
+                        "the task has ended, and takes no messages");
     else if (fault)
-        effects_refuse (out, "invalid", fault);
+        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
     else if (ask->unique.size > 0 && s_is_repeated (core, out->asker, &record, &scoped))
         effects_accept (out)->state = EFFECTS_FOUND;
     else if (s_exceeds_quota (core, now, ask, &record, out))
         return;
     else if (!memory_budget_has (core, MEMORY_FOR_FIRST_STEP))
-        effects_full (out, stint_full_text (STINT_FULL_MEMORY));
+        effects_full (out, refusal_of_table (STINT_FULL_MEMORY));
     else if (!steps_ensure_record (&core->steps, &record))
-        effects_full (out, stint_full_text (STINT_FULL_STEPS));
+        effects_full (out, refusal_of_table (STINT_FULL_STEPS));
     else {
         apply_now (core, &record.head);
         if (wait_holds (core, ask->task))

@@ -73,7 +73,7 @@ s_next (s_rows_t *rows, record_step_t *record)
     return !reader->bad;
 }
 
-const char *
+refusal_t
 step_import_check (const core_t *core, const record_pushed_t *push, step_import_t *steps)
 {
     size_t bytes = 0;
@@ -81,34 +81,37 @@ step_import_check (const core_t *core, const record_pushed_t *push, step_import_
         if (push->tasks [index].steps.size == 0)
             continue;
         if (!core_may_write (core, RECORD_MANY_NEEDS))
-            return "a broker of the cluster is too old to import steps; upgrade it first";
+            return REFUSAL (
+                OLD_CLUSTER,
+                "a broker of the cluster is too old to import steps; upgrade it first");
         bytes += push->tasks [index].steps.size;
         if (bytes > STEP_IMPORT_BYTES)
-            return "one push has more than 8 MiB of steps";
+            return REFUSAL (PUSH_TOO_LARGE, "one push has more than 8 MiB of steps");
         s_rows_t rows = s_open (core, push->tasks [index].steps);
         uint32_t open = 0;
         for (record_step_t record; s_next (&rows, &record); steps->count++)
             open += step_is_open ((uint8_t) record.kind);
         if (rows.reader.bad)
-            return s_invalid;
+            return REFUSAL (INVALID_VALUE, s_invalid);
         if (steps->count - open > STEPS_OF_TASK || open > 2 * STEPS_MESSAGES)
-            return "one push has more steps or messages than a task may have";
+            return REFUSAL (PUSH_TOO_LARGE,
+                            "one push has more steps or messages than a task may have");
     }
     steps->journal_bytes = bytes + (uint64_t) steps->count * ROW_GROWTH;
-    return NULL;
+    return REFUSAL_NONE;
 }
 
-const char *
+refusal_t
 step_import_full (const core_t *core, const step_import_t *steps)
 {
     const step_pool_t *table = &core->steps.steps;
     uint32_t room = table->capacity - table->count;
     if (steps->count > 0
         && !memory_budget_has_tasks (core, MEMORY_FOR_PUSH, steps->count, 0))
-        return stint_full_text (STINT_FULL_MEMORY);
+        return refusal_of_table (STINT_FULL_MEMORY);
     return steps->count > 0 && room < steps->count + table->capacity / KEPT_SHARE
-               ? stint_full_row (STINT_FULL_STEPS)->early
-               : NULL;
+               ? REFUSAL (FULL_STEPS, stint_full_row (STINT_FULL_STEPS)->early)
+               : REFUSAL_NONE;
 }
 
 void

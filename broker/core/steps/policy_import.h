@@ -13,6 +13,7 @@
 #ifndef STEPS_POLICY_IMPORT_H
 #define STEPS_POLICY_IMPORT_H
 
+#include "broker/core/policy/effects.h"
 #include "broker/core/state/state.h"
 
 #define STEP_IMPORT_BYTES ((size_t) 8 << 20)  //  Most bytes of the steps in a push
@@ -28,13 +29,12 @@ typedef struct {
 //  Returns true for a kind of row that can move to another broker.
 bool step_import_takes (uint64_t kind);
 
-//  Checks and counts the steps in the parsed tasks of a push. Returns null, or an error
-//  message.
-const char *step_import_check (const core_t *core, const record_pushed_t *push,
-                               step_import_t *steps);
+//  Checks and counts the steps in the parsed tasks of a push.
+refusal_t step_import_check (const core_t *core, const record_pushed_t *push,
+                             step_import_t *steps);
 
-//  Returns null when the table has room for the steps; otherwise an error message.
-const char *step_import_full (const core_t *core, const step_import_t *steps);
+//  Checks that the table has room for the steps.
+refusal_t step_import_full (const core_t *core, const step_import_t *steps);
 
 //  Records a push and its steps in one block, so that a crash loses both or none.
 void step_import_push (core_t *core, record_pushed_t *push, const step_import_t *steps);

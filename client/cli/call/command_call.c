@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "client/cli/input/typed.h"
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_self.h"
 #include "client/library/stint_client_step.h"
@@ -133,16 +134,16 @@ command_check_local (const command_call_t *call)
                          "the broker or the worker of --local has ended");
 }
 
-//  Returns what helps if the broker's reason is a full table or a full store, or null. The
+//  Returns what helps if the cause is a full table or a full store, or null. The
 //  text lies in `words`.
 
 static const char *
-s_advise_limit (const char *reason, stint_words_t *words)
+s_advise_limit (stint_error_cause_t cause, stint_words_t *words)
 {
-    stint_full_t table = stint_full_find (reason);
+    stint_full_t table = stint_full_of (cause);
     if (table != STINT_FULL_NONE)
         stint_full_advise (words, table, "      ");
-    else if (strstr (reason, "store/size_max")) {
+    else if (cause == STINT_ERROR_STORE_SIZE) {
         stint_words_add (words,
                          "delete tasks, for which an access key needs --manage: stint "
                          "drop; stint group purge      or ");
@@ -176,7 +177,9 @@ command_code (const command_call_t *call, stint_status_t status)
                   *remedy ? remedy : "start its broker, on its machine, or read its log",
                   call->endpoint.source);
     stint_words_t limit = {.size = 0};
-    const char *full = status == STINT_ERR_FULL ? s_advise_limit (text, &limit) : NULL;
+    const char *full = status == STINT_ERR_FULL
+                           ? s_advise_limit (stint_client_cause (call->client), &limit)
+                           : NULL;
     return command_fail (s_code (status), *hint ? hint : full, "%s",
                          *text ? text : stint_strerror (status));
 }
@@ -185,30 +188,33 @@ int
 command_pushed (const command_call_t *call, const char *group, stint_status_t status)
 {
     static const struct {
-        const char *part;  //  Part of the broker's reason
+        stint_error_cause_t cause;
         const char *hint;  //  What helps
-    } hints [] = {{"drains", "details: stint status      resume: stint group resume GROUP"},
-                  {"deleted or moved", "save the tasks that it has: stint backup FILE"},
-                  {"does not respond", "check the disk on the broker's machine: dmesg"},
-                  {"disk is too slow", "wait longer for it: --timeout 5m"},
-                  {"the disk", "free space on it, then try again"},
-                  {"older broker", "the brokers: stint cluster"},
-                  {"different needs", "as in: mem=16 for all tasks that need 9 to 16"},
-                  {"key_tasks", MORE_TASKS ("key_tasks")},
-                  {"key_bytes", MORE_TASKS ("key_bytes")},
-                  {"the key has", MORE_QUOTA},
-                  {"its max_bytes allows", MORE_TASKS ("max_bytes")},
-                  {"max_tasks", MORE_TASKS ("max_tasks")},
-                  {"", NULL}};
+    } hints [] = {
+        {STINT_ERROR_GROUP_DRAINING,
+         "details: stint status      resume: stint group resume GROUP"},
+        {STINT_ERROR_STORE_MISSING, "save the tasks that it has: stint backup FILE"},
+        {STINT_ERROR_DISK_STALLED, "check the disk on the broker's machine: dmesg"},
+        {STINT_ERROR_DISK_SLOW, "wait longer for it: --timeout 5m"},
+        {STINT_ERROR_DISK_FULL, "free space on it, then try again"},
+        {STINT_ERROR_OLD_CLUSTER, "the brokers: stint cluster"},
+        {STINT_ERROR_MANY_NEEDS, "as in: mem=16 for all tasks that need 9 to 16"},
+        {STINT_ERROR_KEY_TASKS, MORE_TASKS ("key_tasks")},
+        {STINT_ERROR_KEY_BYTES, MORE_TASKS ("key_bytes")},
+        {STINT_ERROR_QUOTA, MORE_QUOTA},
+        {STINT_ERROR_MAX_BYTES, MORE_TASKS ("max_bytes")},
+        {STINT_ERROR_MAX_TASKS, MORE_TASKS ("max_tasks")},
+        {STINT_ERROR_NONE, NULL}};
     if (status != STINT_ERR_FULL)
         return command_code (call, status);
     const char *text = stint_client_error (call->client);
+    stint_error_cause_t cause = stint_client_cause (call->client);
     size_t at = 0;
-    while (!strstr (text, hints [at].part))
+    while (hints [at].hint && hints [at].cause != cause)
         at++;
     stint_words_t limit = {.size = 0};
     if (!hints [at].hint)
-        s_advise_limit (text, &limit);
+        s_advise_limit (cause, &limit);
     else {
         stint_words_add (&limit, hints [at].hint);
         if (call->key_file && strstr (limit.text, " GROUP"))
@@ -403,8 +409,6 @@ command_state (const char *name, stint_state_t *state)
                          "--state: \"%s\" is not a state", name);
 }
 
-//  An older broker would list no retrying task, although it may have some.
-
 int
 command_listed_state (command_call_t *call, const char *name, const char *group,
                       stint_state_t *state)
@@ -415,8 +419,7 @@ command_listed_state (command_call_t *call, const char *name, const char *group,
     *state = (stint_state_t) STINT_RETRYING;
     int code =
         command_query (call, &(stint_query_t){.what = "groups", .group = group}, &map);
-    if (code != COMMAND_OK || answer_count (map, FIELD_GROUPS) == 0
-        || answer_has_number (answer_first (map, FIELD_GROUPS), FIELD_RETRYING))
+    if (code != COMMAND_OK || stint_compat_lists_retrying (map))
         return code;
     return command_fail (COMMAND_UNREACHABLE, "instead: stint ls --state delayed",
                          "the broker is too old to list retrying tasks");

@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include "client/cli/call/map_group.h"
+#include "client/library/stint_client_compat.h"
+#include "client/library/stint_client_step.h"
 #include "client/shared/alerts/alert_gate.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
@@ -115,9 +117,20 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     return map_group_say_idle (call, name, &group, "...") ? 0 : again;
 }
 
-int
-command_wait_quietly (command_call_t *call, uint64_t id, int64_t until,
-                      stint_result_t *result)
+//  Sets the number of a task that is named by its key to that of the key's present task.
+
+static void
+s_refresh (command_call_t *call, command_awaited_t *task)
+{
+    uint64_t id;
+    if (task->key
+        && stint_client_find_task (call->client, task->group, task->key, &id) == STINT_OK)
+        task->id = id;
+}
+
+static int
+s_wait (command_call_t *call, command_awaited_t *task, int64_t until,
+        stint_result_t *result)
 {
     int64_t away = 0;
     int64_t look_at = stint_clock_ms () + STALL_MS;
@@ -133,29 +146,46 @@ command_wait_quietly (command_call_t *call, uint64_t id, int64_t until,
         int64_t left = until == INT64_MAX ? CHUNK_MS : until - stint_clock_ms ();
         left = left < 0 ? 0 : left;
         stint_client_set_timeout (call->client, left < CHUNK_MS ? (int) left : CHUNK_MS);
-        status = stint_client_wait (call->client, id, result);
+        status = task->key ? stint_compat_wait_key (call->client, task->group, task->key,
+                                                    &task->id, result)
+                           : stint_client_wait (call->client, task->id, result);
         if (status == STINT_OK)
             return COMMAND_OK;
         if (status == STINT_ERR_NOT_FOUND)
-            return command_fail_no_task (call, id);
+            return command_fail_no_task (call, task->id);
         if (status == STINT_ERR_PENDING)
             away = 0;
         else if (!command_patient (call, status, &away))
             return command_code (call, status);
         if (until != INT64_MAX && stint_clock_ms () >= until)
             return COMMAND_OPEN;
-        if (away == 0 && look_at > 0 && stint_clock_ms () >= look_at)
-            look_at = s_look_at_wait (call, id);
+        if (away == 0 && look_at > 0 && stint_clock_ms () >= look_at) {
+            s_refresh (call, task);
+            look_at = s_look_at_wait (call, task->id);
+        }
     }
     return COMMAND_INTERRUPTED;
 }
 
 int
-command_wait_for (command_call_t *call, uint64_t id, int64_t until, stint_result_t *result)
+command_wait_quietly (command_call_t *call, uint64_t id, int64_t until,
+                      stint_result_t *result)
 {
-    int code = command_wait_quietly (call, id, until, result);
+    return s_wait (call, &(command_awaited_t){.id = id}, until, result);
+}
+
+int
+command_wait_for (command_call_t *call, command_awaited_t *task, int64_t until,
+                  stint_result_t *result)
+{
+    int code = s_wait (call, task, until, result);
+    if (code == COMMAND_OPEN || code == COMMAND_INTERRUPTED) {
+        stint_client_set_timeout (call->client, CHUNK_MS);
+        s_refresh (call, task);
+    }
     if (code == COMMAND_INTERRUPTED)
-        command_notice (call, "stopped; task %" PRIu64 " continues at the broker", id);
+        command_notice (call, "stopped; task %" PRIu64 " continues at the broker",
+                        task->id);
     return code;
 }
 
@@ -180,9 +210,9 @@ command_interrupted (void)
 static bool
 s_may_wait (const command_call_t *call, stint_status_t status)
 {
-    const char *why = stint_client_error (call->client);
-    return status == STINT_ERR_FULL && !strstr (why, "drains")
-           && !strstr (why, "deleted or moved");
+    stint_error_cause_t cause = stint_client_cause (call->client);
+    return status == STINT_ERR_FULL && cause != STINT_ERROR_GROUP_DRAINING
+           && cause != STINT_ERROR_STORE_MISSING;
 }
 
 stint_status_t

@@ -18,11 +18,19 @@ int64_t command_deadline (const command_call_t *call, bool forever);
 stint_status_t command_push_patiently (command_call_t *call, const char *group,
                                        stint_bytes_t payload, uint64_t *id);
 
+//  A task to wait for. A wait for a key goes on with the task that replaces its own.
+
+typedef struct {
+    uint64_t id;        //  Number of the task; changes if the task is replaced
+    const char *group;  //  Group of the key
+    const char *key;    //  Unique key by which the user has named the task; null: none
+} command_awaited_t;
+
 //  Waits until a task has ended, also across restarts of the broker. Returns COMMAND_OK
 //  if the task has ended, successfully or not; COMMAND_OPEN, without a message, if it has
 //  not ended at the deadline; or another exit code after an error message. The result is
 //  valid until the next call of the client.
-int command_wait_for (command_call_t *call, uint64_t id, int64_t until,
+int command_wait_for (command_call_t *call, command_awaited_t *task, int64_t until,
                       stint_result_t *result);
 
 //  Does the same, but does not say after Ctrl-C that the task continues. For callers that

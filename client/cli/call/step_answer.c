@@ -51,6 +51,6 @@ step_answer_fail (const command_call_t *call, const stint_step_t *step,
     command_code (call, status);
     if (status == STINT_ERR_STALE || status == STINT_ERR_NOT_FOUND)
         return COMMAND_LOST;
-    bool old = strstr (stint_client_error (call->client), "too old") != NULL;
+    bool old = stint_client_cause (call->client) == STINT_ERROR_OLD_CLUSTER;
     return status == STINT_ERR_INVALID && !old ? COMMAND_USAGE : STINT_EXIT_LATER;
 }

@@ -9,6 +9,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/command_wait.h"
+#include "client/library/stint_client_compat.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "client/shared/print/timeline.h"
@@ -158,8 +159,7 @@ s_on_events (command_call_t *call)
     stint_status_t status = s_print_past (&self);
     if (status == STINT_OK && options->follow)
         status = s_follow (&self);
-    if (status == STINT_ERR_INVALID
-        && strstr (stint_client_error (call->client), "no query"))
+    if (status != STINT_OK && stint_compat_is_unknown (call->client))
         return command_fail (COMMAND_UNREACHABLE, "instead: read the log of the broker",
                              "the broker is too old to keep events");
     return command_finish (command_code (call, status));

@@ -20,6 +20,7 @@
 #include "client/cli/call/command_options.h"
 #include "client/cli/export/export_waiting.h"
 #include "client/cli/export/import_unique.h"
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_payloads.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
@@ -234,7 +235,7 @@ s_push (import_t *self, import_step_fn *push)
         return code;
     if (status != STINT_ERR_INVALID)
         return command_code (self->call, status);
-    if (strstr (stint_client_error (client), "a task can ask for"))
+    if (stint_compat_is_unknown (client))
         return command_fail (COMMAND_INPUT, "upgrade it and repeat the command",
                              "the broker is too old to import steps");
     return s_fail_line (self, stint_client_error (client));
@@ -305,8 +306,7 @@ s_move_schedule (import_t *self)
                                        self->settings.paused ? 0 : self->settings.next_at);
 }
 
-//  Reports that the broker has refused a schedule. A broker that does not know `next` names
-//  all that it knows, "and nothing else".
+//  Reports that the broker has refused a schedule.
 
 static int
 s_fail_schedule (import_t *self, stint_status_t status)
@@ -314,7 +314,7 @@ s_fail_schedule (import_t *self, stint_status_t status)
     const char *text = stint_client_error (self->call->client);
     if (status != STINT_ERR_INVALID || !*text)
         return command_code (self->call, status);
-    if (strstr (text, "nothing else"))
+    if (stint_compat_is_unknown (self->call->client))
         return command_fail (COMMAND_INPUT, "upgrade it and repeat the command",
                              "the broker is too old to continue schedules of another one");
     return s_fail_line (self, text);

@@ -8,13 +8,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/call/task_steps.h"
 #include "client/cli/command/command_table.h"
 #include "client/library/stint_client_step.h"
+#include "client/library/stint_client_sweep.h"
 #include "client/shared/alerts/failed.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/pages.h"
@@ -63,14 +63,13 @@ static const command_option_t s_step_options [] = {
 static const struct {
     const char *verb;     //  "retry"
     const char *past;     //  "retried"
-    const char *usual;    //  Default of --state; null: all states
     const char *becomes;  //  State of a changed task
     const char *already;  //  State of a task that needed no change
 } s_words [] = {
-    [STINT_CHANGE_CANCEL] = {"cancel", "cancelled", NULL, "cancelled", "cancelled already"},
-    [STINT_CHANGE_RETRY] = {"retry", "retried", "dead", "ready again",
+    [STINT_CHANGE_CANCEL] = {"cancel", "cancelled", "cancelled", "cancelled already"},
+    [STINT_CHANGE_RETRY] = {"retry", "retried", "ready again",
                             "waiting or running already"},
-    [STINT_CHANGE_DROP] = {"drop", "dropped", "dead", "dropped", "dropped already"},
+    [STINT_CHANGE_DROP] = {"drop", "dropped", "dropped", "dropped already"},
 };
 
 //  Returns the change that a command such as "retry" makes.
@@ -86,6 +85,17 @@ s_change_of (const char *verb)
 
 //  ---------------------------------------------------------------------------------
 //  Tasks given by their numbers
+
+static stint_status_t
+s_send_one (const command_call_t *call, stint_change_t change, uint64_t id,
+            stint_changed_t *changed)
+{
+    const s_options_t *options = call->options;
+    const stint_selection_t task = {.task = id};
+    return options->from
+               ? stint_client_retry_from (call->client, &task, options->from, changed)
+               : stint_client_change (call->client, change, &task, changed);
+}
 
 //  Prints whether one task was changed, and how many others a retry has brought back.
 
@@ -125,12 +135,9 @@ s_change_one (command_call_t *call, stint_change_t change, uint64_t id)
 {
     const s_options_t *options = call->options;
     stint_changed_t changed;
-    stint_selection_t selection = {.task = id};
-    stint_status_t status =
-        change_one (call->client, change, &selection, options->from, &changed);
+    stint_status_t status = s_send_one (call, change, id, &changed);
     char hint [TASK_STEPS_HINT];
-    if (status == STINT_ERR_NOT_FOUND && options->from
-        && strstr (stint_client_error (call->client), "no step"))
+    if (stint_client_cause (call->client) == STINT_ERROR_NO_STEP)
         return command_fail (
             COMMAND_INPUT, task_steps_hint (call->client, id, options->from, hint),
             "cannot retry task %" PRIu64 " from \"%s\": the task has no step of this name",
@@ -236,27 +243,20 @@ s_give_step (command_call_t *call)
 //  ---------------------------------------------------------------------------------
 //  Tasks of a group
 
-//  Sets *last to the highest task number assigned so far. Tasks that are pushed later are
-//  not changed.
+//  Returns the exit code for the status of a change of a group's tasks.
 
 static int
-s_find_last (command_call_t *call, const char *group, uint64_t *last)
+s_code (const command_call_t *call, const stint_sweep_t *sweep, stint_status_t status)
 {
-    stint_query_t query = {.what = "tasks", .group = group, .limit = 1};
-    stint_bytes_t map;
-    int code = command_query (call, &query, &map);
-    if (code == COMMAND_OK)
-        *last = answer_number (map, FIELD_LAST);
-    return code;
+    bool no_batch = stint_client_cause (call->client) == STINT_ERROR_NO_BATCH;
+    const stint_query_t about = {.group = no_batch ? NULL : sweep->selection.group};
+    return command_queried (call, &about, status);
 }
 
-//  Works like change_all, but prints an error message and returns an exit code.
-
 static int
-s_change_all (command_call_t *call, stint_change_t change, stint_selection_t selection,
-              uint64_t last, uint64_t *count)
+s_change_all (const command_call_t *call, stint_sweep_t *sweep)
 {
-    return command_code (call, change_all (call->client, change, selection, last, count));
+    return s_code (call, sweep, stint_sweep_all (sweep, call->client));
 }
 
 //  Checks that the broker lists the text of --reason, and prints an error message
@@ -303,7 +303,6 @@ s_change_page (command_call_t *call, stint_change_t change, const uint64_t *page
     const s_options_t *options = call->options;
     for (size_t at = 0; at < size; at++) {
         stint_changed_t changed = {.count = 1};
-        stint_selection_t selection = {.task = page [at]};
         if (options->error_like && !s_error_is_like (call, page [at]))
             continue;
         if (options->from && !task_steps_has (call->client, page [at], options->from))
@@ -311,8 +310,7 @@ s_change_page (command_call_t *call, stint_change_t change, const uint64_t *page
         if (options->dry_run)
             printf (call->json ? "{\"task\":%" PRIu64 "}\n" : "%" PRIu64 "\n", page [at]);
         else {
-            stint_status_t status =
-                change_one (call->client, change, &selection, options->from, &changed);
+            stint_status_t status = s_send_one (call, change, page [at], &changed);
             //  Another client may have changed the task, or another task may have its
             //  unique key
             if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID
@@ -326,42 +324,45 @@ s_change_page (command_call_t *call, stint_change_t change, const uint64_t *page
     return COMMAND_OK;
 }
 
-//  Returns true if a listed task has the state and the batch that the command selects.
+//  Returns true if a listed task is one that the command selects.
 
 static bool
-s_is_meant (const stint_selection_t *selection, stint_change_t change, stint_bytes_t task)
+s_is_meant (const stint_sweep_t *sweep, stint_bytes_t task)
 {
-    bool ended = task_view_ended (task);
-    bool possible = change == STINT_CHANGE_CANCEL ? !ended
-                    : change == STINT_CHANGE_RETRY
-                        ? ended && !answer_is (task, FIELD_STATE, "done")
-                        : ended;
-    return possible
-           && (!selection->batch || answer_number (task, FIELD_BATCH) == selection->batch);
+    stint_state_t state = STINT_DELAYED;
+    while (state < STINT_BLOCKED
+           && !answer_is (task, FIELD_STATE, stint_state_name (state)))
+        state++;
+    uint64_t batch = sweep->selection.batch;
+    return stint_change_is_possible (stint_change_command (sweep->change), state)
+           && answer_number (task, FIELD_TASK) <= sweep->last
+           && (!batch || answer_number (task, FIELD_BATCH) == batch);
 }
 
-//  Changes tasks like s_change_all, for --error-like, --dry-run and retrying tasks. The
-//  broker cannot select such tasks for a change, so this function lists them.
+//  Changes tasks like s_change_all, for --error-like and --dry-run. The broker cannot
+//  select such tasks for a change, so this function lists them.
 
 static int
-s_change_listed (command_call_t *call, stint_change_t change, stint_selection_t selection,
-                 uint64_t last, uint64_t *count)
+s_change_listed (command_call_t *call, stint_sweep_t *sweep)
 {
-    const s_options_t *options = call->options;
-    const stint_query_t query = {
-        .what = "tasks", .group = selection.group, .limit = PAGE, .state = selection.state};
-    pages_t pages = {.client = call->client, .query = query, .reason = options->why};
+    const stint_query_t query = {.what = "tasks",
+                                 .group = sweep->selection.group,
+                                 .limit = PAGE,
+                                 .state = sweep->selection.state};
+    pages_t pages = {.client = call->client, .query = query, .reason = sweep->reason};
     int code = COMMAND_OK;
-    for (stint_bytes_t map;
-         code == COMMAND_OK && pages.query.after < last && pages_next (&pages, &map);) {
+    for (stint_bytes_t map; code == COMMAND_OK
+                            && (!sweep->last || pages.query.after < sweep->last)
+                            && pages_next (&pages, &map);) {
         uint64_t page [PAGE];
         size_t size = 0;
+        sweep->last = sweep->last ? sweep->last : answer_number (map, FIELD_LAST);
         stint_bytes_t list = answer_elements (map, FIELD_TASKS);
         for (stint_bytes_t task; size < PAGE && answer_next (&list, &task);) {
-            if (s_is_meant (&selection, change, task))
+            if (s_is_meant (sweep, task))
                 page [size++] = answer_number (task, FIELD_TASK);
         }
-        code = s_change_page (call, change, page, size, count);
+        code = s_change_page (call, sweep->change, page, size, &sweep->count);
     }
     return code == COMMAND_OK ? command_queried (call, &query, pages.status) : code;
 }
@@ -392,32 +393,26 @@ static int
 s_change_selected (command_call_t *call, stint_change_t change)
 {
     const s_options_t *options = call->options;
-    stint_selection_t selection = {.group = options->group};
-    const char *state = options->state ? options->state : s_words [change].usual;
-    uint64_t last = 0;
-    uint64_t count = 0;
+    stint_sweep_t sweep = {.change = change, .reason = options->why, .step = options->from};
+    stint_selection_t *selection = &sweep.selection;
+    selection->group = options->group;
+    selection->state = stint_change_usual (stint_change_command (change));
     int code = COMMAND_OK;
-    if (state)
+    if (options->state)
         code = change == STINT_CHANGE_CANCEL
-                   ? command_listed_state (call, state, options->group, &selection.state)
-                   : command_state (state, &selection.state);
-    if (code == COMMAND_OK)
-        code = s_find_last (call, options->group, &last);
+                   ? command_listed_state (call, options->state, options->group,
+                                           &selection->state)
+                   : command_state (options->state, &selection->state);
     if (code == COMMAND_OK && options->batch)
-        code = known_batch_id (call, options->group, options->batch, &selection.batch);
+        code = known_batch_id (call, options->group, options->batch, &selection->batch);
     if (code == COMMAND_OK && options->why)
         code = s_check_reason (call);
     if (code != COMMAND_OK)
         return command_finish (code);
 
-    if (options->dry_run || options->error_like || selection.state == STINT_RETRYING)
-        code = s_change_listed (call, change, selection, last, &count);
-    else if (options->why)
-        code = command_code (
-            call, failed_change (call->client, change, &selection, options->why, &count));
-    else
-        code = command_code (call, change_all_from (call->client, change, selection,
-                                                    options->from, last, &count));
+    code = options->dry_run || options->error_like ? s_change_listed (call, &sweep)
+                                                   : s_change_all (call, &sweep);
+    uint64_t count = sweep.count;
     if (code != COMMAND_OK && count == 0)
         return command_finish (code);
 
@@ -465,32 +460,16 @@ s_on_change (command_call_t *call)
 int
 command_change_batch (command_call_t *call, stint_bytes_t batch)
 {
-    stint_change_t change = s_change_of (call->words [0]);
     char group [80];
     char word [BATCH_WORD_SIZE];
-    stint_selection_t selection = {.batch = answer_number (batch, FIELD_BATCH)};
-    uint64_t last = 0;
-    uint64_t count = 0;
+    stint_sweep_t sweep = {.change = s_change_of (call->words [0])};
     known_batch_word (batch, word);
-    selection.group = answer_text (batch, FIELD_GROUP, group, sizeof group);
-    int code = s_find_last (call, group, &last);
+    sweep.selection.batch = answer_number (batch, FIELD_BATCH);
+    sweep.selection.group = answer_text (batch, FIELD_GROUP, group, sizeof group);
+    int code = s_change_all (call, &sweep);
     if (code == COMMAND_OK)
-        code = s_change_all (call, change, selection, last, &count);
-    if (code == COMMAND_OK)
-        s_tell_count (call, change, "batch", word, count);
+        s_tell_count (call, sweep.change, "batch", word, sweep.count);
     return code;
-}
-
-//  Checks whether the broker allows the user to make this kind of change in the group. The
-//  request selects tasks with a number above UINT64_MAX, so it changes no task. Returns an
-//  exit code.
-
-static int
-s_try_change (command_call_t *call, stint_change_t change, const char *group)
-{
-    stint_selection_t none = {.group = group, .after = UINT64_MAX};
-    stint_changed_t changed;
-    return command_code (call, stint_client_change (call->client, change, &none, &changed));
 }
 
 int
@@ -499,33 +478,31 @@ command_purge (command_call_t *call, bool running)
     const char *group = call->words [1];
     static const stint_state_t states [] = {STINT_BLOCKED, STINT_DELAYED, STINT_READY,
                                             STINT_RUNNING};
-    uint64_t last = 0;
-    uint64_t cancelled = 0;
-    uint64_t dropped = 0;
-    int code = s_find_last (call, group, &last);
-    //  Deleting tasks needs another right than cancelling them. Without both rights, cancel
-    //  nothing
+    //  Deleting tasks needs another right than cancelling them, so first delete nothing.
+    //  This also fixes one bound for all changes.
+    stint_sweep_t drop = {.change = STINT_CHANGE_DROP,
+                          .selection = {.group = group, .after = UINT64_MAX}};
+    int code = s_change_all (call, &drop);
+    stint_sweep_t cancel = {.change = STINT_CHANGE_CANCEL, .last = drop.last};
+    for (size_t at = 0; at < (running ? 4 : 3) && code == COMMAND_OK; at++) {
+        cancel.selection = (stint_selection_t){.group = group, .state = states [at]};
+        code = s_change_all (call, &cancel);
+    }
+    drop.selection.after = 0;
     if (code == COMMAND_OK)
-        code = s_try_change (call, STINT_CHANGE_DROP, group);
-    for (size_t at = 0; at < (running ? 4 : 3) && code == COMMAND_OK; at++)
-        code = s_change_all (call, STINT_CHANGE_CANCEL,
-                             (stint_selection_t){.group = group, .state = states [at]},
-                             last, &cancelled);
-    if (code == COMMAND_OK)
-        code = s_change_all (call, STINT_CHANGE_DROP, (stint_selection_t){.group = group},
-                             last, &dropped);
+        code = s_change_all (call, &drop);
     if (code != COMMAND_OK)
         return code;
     if (call->json) {
         stint_json_t json = stint_json_begin (stdout);
         stint_json_text (&json, "group", group);
-        stint_json_number (&json, "cancelled", cancelled);
-        stint_json_number (&json, "dropped", dropped);
+        stint_json_number (&json, "cancelled", cancel.count);
+        stint_json_number (&json, "dropped", drop.count);
         stint_json_end_line (&json);
     }
     else
         command_notice (call, "cancelled %" PRIu64 " and dropped %" PRIu64 " tasks of %s",
-                        cancelled, dropped, group);
+                        cancel.count, drop.count, group);
     return command_finish (COMMAND_OK);
 }
 

@@ -13,7 +13,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/known_batch.h"
@@ -22,6 +21,7 @@
 #include "client/cli/reduce/reduce_options.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_beside.h"
@@ -225,9 +225,8 @@ s_cancel (const reduce_t *self)
     const command_call_t *call = self->call;
     const stint_selection_t selection = {.group = self->group,
                                          .batch = stint_batch_number (self->batch)};
-    uint64_t count = 0;
     stint_status_t status =
-        change_all (call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX, &count);
+        stint_client_change_all (call->client, STINT_CHANGE_CANCEL, &selection, NULL);
     if (self->code != COMMAND_INTERRUPTED)
         return;
     if (status == STINT_OK || status == STINT_ERR_NOT_FOUND)

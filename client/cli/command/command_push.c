@@ -19,6 +19,8 @@
 #include "client/cli/input/typed.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_tasks.h"
+#include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
 #include "common/os/stint_clock.h"
 
@@ -104,7 +106,8 @@ static int
 s_wait_and_print (command_call_t *call, uint64_t id, bool forever)
 {
     stint_result_t result;
-    int code = command_wait_for (call, id, command_deadline (call, forever), &result);
+    int code = command_wait_for (call, &(command_awaited_t){.id = id},
+                                 command_deadline (call, forever), &result);
     if (code == COMMAND_OPEN)
         return s_fail_open ((const uint64_t []){id}, 1);
     return code == COMMAND_OK ? command_print_result (call, &result) : code;
@@ -214,26 +217,35 @@ s_goes_on (int code)
 //  if the task is running.
 
 static bool
-s_is_open (command_call_t *call, uint64_t id)
+s_is_open (command_call_t *call, command_awaited_t *task)
 {
-    stint_bytes_t task;
-    stint_query_t query = {.what = "task", .task = id};
+    stint_bytes_t row;
+    stint_query_t query = {.what = "task", .task = task->id};
     stint_client_set_timeout (call->client, command_timeout (call));
-    return stint_client_query (call->client, &query, &task) == STINT_OK
-           && !task_view_ended (task);
+    if (stint_client_query (call->client, &query, &row) != STINT_OK)
+        return false;
+    if (!task->key || !answer_is (row, FIELD_STATE, "cancelled"))
+        return !task_view_ended (row);
+    query = (stint_query_t){.what = "key", .group = task->group};
+    if (stint_client_query_tasks (call->client, &query, 0, task->key, &row) != STINT_OK
+        || task_view_ended (row))
+        return false;
+    task->id = answer_number (row, FIELD_TASK);
+    return true;
 }
 
 //  Waits for one of several tasks. `until` is the deadline for all tasks together. After
 //  the deadline, only checks whether the task has ended.
 
 static int
-s_await (command_call_t *call, uint64_t id, int64_t until, stint_result_t *result)
+s_await (command_call_t *call, command_awaited_t *task, int64_t until,
+         stint_result_t *result)
 {
     if (stint_clock_ms () < until)
-        return command_wait_for (call, id, until, result);
-    if (s_is_open (call, id))
+        return command_wait_for (call, task, until, result);
+    if (s_is_open (call, task))
         return COMMAND_OPEN;
-    return command_wait_for (call, id, command_deadline (call, false), result);
+    return command_wait_for (call, task, command_deadline (call, false), result);
 }
 
 //  Waits for the task *id, which the user has named by a word. If that is GROUP/KEY and a
@@ -243,16 +255,12 @@ static int
 s_wait_for_one (command_call_t *call, const char *word, uint64_t *id, int64_t until)
 {
     stint_result_t result;
-    int code = s_await (call, *id, until, &result);
-    for (uint64_t replaced = 0; code == COMMAND_OK && result.state == STINT_CANCELLED
-                                && task_view_replaced (result.result) && strchr (word, '/')
-                                && *id != replaced;) {
-        replaced = *id;
-        stint_client_set_timeout (call->client, command_timeout (call));
-        code = command_task_number (call, word, id);
-        if (code == COMMAND_OK)
-            code = s_await (call, *id, until, &result);
-    }
+    char group [STINT_GROUP_MAX + 1];
+    const char *slash = strchr (word, '/');
+    snprintf (group, sizeof group, "%.*s", (int) strcspn (word, "/"), word);
+    command_awaited_t task = {*id, group, slash ? slash + 1 : NULL};
+    int code = s_await (call, &task, until, &result);
+    *id = task.id;
     if (code == COMMAND_OK && call->json)
         return command_print_result (call, &result);
     if (code == COMMAND_OK && result.state != STINT_DONE) {

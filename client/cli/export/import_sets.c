@@ -11,6 +11,7 @@
 
 #include "client/cli/call/known_batch.h"
 #include "client/cli/export/export_waiting.h"
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_request.h"
 #include "client/shared/print/answer.h"
@@ -236,8 +237,7 @@ s_take_description (import_t *self)
     int code = import_try (self, s_describe, &status);
     if (code != COMMAND_OPEN)
         return code;
-    if (status == STINT_ERR_INVALID
-        && strstr (stint_client_error (self->call->client), "o is"))
+    if (stint_compat_is_unknown (self->call->client))
         return command_fail (COMMAND_INPUT, "upgrade it and repeat the command",
                              "the broker is too old to import descriptions of groups");
     if (status != STINT_ERR_STALE)

@@ -140,8 +140,7 @@ s_push (import_t *self)
         s_note_holders (list, stint_client_holders (client));
         return STINT_OK;
     }
-    const char *text = stint_client_error (client);
-    list->old = strstr (text, "a push of its own") || strstr (text, "has only that one");
+    list->old = stint_client_cause (client) == STINT_ERROR_UNKNOWN_OPERATION;
     for (uint32_t index = 0; index < count; index++)
         list->sent [index]->alone = true;
     return STINT_OK;

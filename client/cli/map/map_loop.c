@@ -16,7 +16,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_input.h"
 #include "client/cli/call/known_batch.h"
@@ -24,6 +23,7 @@
 #include "client/cli/map/map_log.h"
 #include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_tasks.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_clock.h"
@@ -627,10 +627,9 @@ s_cancel_rest (map_t *self)
     for (size_t at = 0; at < (self->halt.now ? 1 : 3) && status != STINT_ERR_TIMEOUT
                         && status != STINT_ERR_UNREACHABLE;
          at++) {
-        uint64_t count = 0;
         selection.state = self->halt.now ? 0 : waiting [at];
-        status = change_all (self->call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX,
-                             &count);
+        status = stint_client_change_all (self->call->client, STINT_CHANGE_CANCEL,
+                                          &selection, NULL);
     }
     if (status != STINT_OK && status != STINT_ERR_FULL)
         s_endure (self, status);

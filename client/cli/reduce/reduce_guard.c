@@ -17,10 +17,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/reduce/reduce.h"
 #include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_tasks.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_children.h"
 #include "common/os/stint_process.h"
@@ -98,13 +98,12 @@ s_clean (reduce_t *run, const char *name)
 {
     const stint_set_t change = {.seal = true};
     const stint_selection_t selection = {.group = run->group, .batch = run->number};
-    uint64_t count = 0;
     int64_t away = 0;
     stint_client_t *client = run->call->client;
     while (command_patient (
         run->call, stint_client_set_batch (client, run->group, name, &change, NULL), &away))
         continue;
-    change_all (client, STINT_CHANGE_CANCEL, selection, UINT64_MAX, &count);
+    stint_client_change_all (client, STINT_CHANGE_CANCEL, &selection, NULL);
     if (reduce_clean (run))
         reduce_clean_later (run, REDUCE_AGAIN_MS);
     stint_client_destroy (&run->call->client);

@@ -9,7 +9,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/map/map_batch.h"
@@ -115,7 +114,6 @@ s_check_sealed (reduce_t *self)
 int
 reduce_resume (reduce_t *self)
 {
-    uint64_t count = 0;
     stint_selection_t selection = {.group = self->group,
                                    .batch = stint_batch_number (self->batch)};
     int code = s_read (self);
@@ -126,7 +124,7 @@ reduce_resume (reduce_t *self)
     if (code != COMMAND_OK)
         return code;
     stint_status_t status =
-        change_all (self->call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX, &count);
+        stint_client_change_all (self->call->client, STINT_CHANGE_CANCEL, &selection, NULL);
     if (status != STINT_OK && status != STINT_ERR_NOT_FOUND)
         return command_code (self->call, status);
     if (self->work && reduce_work_finished (self->work)) {

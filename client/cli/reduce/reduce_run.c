@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/known_batch.h"
 #include "client/cli/reduce/reduce.h"
@@ -254,7 +253,7 @@ s_recall (reduce_t *self)
     stint_selection_t selection = {.group = self->group,
                                    .batch = stint_batch_number (self->batch),
                                    .state = STINT_READY};
-    change_all (self->call->client, STINT_CHANGE_CANCEL, selection, UINT64_MAX, &count);
+    stint_client_change_all (self->call->client, STINT_CHANGE_CANCEL, &selection, &count);
     self->recalled += count;
 }
 

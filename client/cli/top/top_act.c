@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/cli/call/change_all.h"
 #include "client/library/stint_client_admin.h"
 #include "client/library/stint_client_lock.h"
 #include "client/library/stint_client_marks.h"
 #include "client/library/stint_client_schedule.h"
 #include "client/library/stint_client_sets.h"
+#include "client/library/stint_client_sweep.h"
 #include "client/shared/alerts/alert_action.h"
 #include "client/shared/alerts/alert_marks.h"
 #include "client/shared/alerts/failed.h"
@@ -175,27 +175,24 @@ top_act_ask (top_state_t *state, int key)
 static stint_status_t
 s_change_tasks (const top_act_t *act, stint_client_t *client, uint64_t *count)
 {
-    stint_bytes_t map;
-    stint_change_t change = act->verb == TOP_RETRY  ? STINT_CHANGE_RETRY
-                            : act->verb == TOP_DROP ? STINT_CHANGE_DROP
-                                                    : STINT_CHANGE_CANCEL;
-    stint_query_t query = {.what = "tasks", .group = act->group, .limit = 1};
-    stint_selection_t selection = {.group = act->group};
-    if (!*act->group) {
-        stint_changed_t changed = {.count = 0};
-        selection = (stint_selection_t){.task = act->number};
-        stint_status_t status = stint_client_change (client, change, &selection, &changed);
-        *count = changed.count;
-        return status;
-    }
-    if (*act->reason)
-        return failed_change (client, change, &selection, act->reason, count);
-    selection.batch = act->number;
-    selection.state = act->number ? 0 : STINT_DEAD;
-    stint_status_t status = stint_client_query (client, &query, &map);
-    return status == STINT_OK ? change_all (client, change, selection,
-                                            answer_number (map, FIELD_LAST), count)
-                              : status;
+    stint_sweep_t sweep = {.selection = {.task = act->number}};
+    sweep.change = act->verb == TOP_RETRY  ? STINT_CHANGE_RETRY
+                   : act->verb == TOP_DROP ? STINT_CHANGE_DROP
+                                           : STINT_CHANGE_CANCEL;
+    if (*act->group)
+        sweep.selection = (stint_selection_t){.group = act->group};
+    if (*act->group && *act->reason)
+        sweep.reason = act->reason;
+    else if (*act->group && act->number)
+        sweep.selection.batch = act->number;
+    else if (*act->group)
+        sweep.selection.state = STINT_DEAD;
+    stint_status_t status =
+        sweep.reason ? failed_find (client, act->group, sweep.reason) : STINT_OK;
+    if (status == STINT_OK)
+        status = stint_sweep_all (&sweep, client);
+    *count = sweep.count;
+    return status;
 }
 
 static stint_status_t

@@ -42,7 +42,9 @@ s_on_tasks (sqs_call_t *call, const sqs_heard_t *heard)
 {
     if (!s_heard_well (call, heard) || !heard->message->state)
         return;
-    s_request (call, (stp_command_t) heard->index, heard->message->id);
+    stint_client_t *client =
+        s_request (call, (stp_command_t) heard->index, heard->message->id);
+    stint_client_value (client, 'k', heard->message->cursor);
     sqs_call_ask (call, s_on_tasks, heard->index);
 }
 

@@ -98,10 +98,10 @@ export class Batch {
     }
 
     retry(options) {
-        return this.#client.retry({ group: this.group, batch: this }, options);
+        return this.#client.retry({ group: this.group, batch: this, state: null }, options);
     }
 
     drop(options) {
-        return this.#client.drop({ group: this.group, batch: this }, options);
+        return this.#client.drop({ group: this.group, batch: this, state: null }, options);
     }
 }

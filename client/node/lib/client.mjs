@@ -6,8 +6,10 @@ import { inspect } from "node:util";
 import { Batch } from "./batch.mjs";
 import { countFitting, toBytes, unpackBody } from "./bodies.mjs";
 import { Call } from "./calls.mjs";
+import { Cause } from "./causes.mjs";
+import { isReplaced } from "./compat.mjs";
 import { Failed, Refused } from "./errors.mjs";
-import { findTask, hasKeys, isReplaced, numberTasks } from "./keys.mjs";
+import { findTask, hasKeys, numberTasks, splitKey } from "./keys.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
@@ -16,7 +18,9 @@ import {
     CLIENT, HOLD, RETRY as RETRY_OPTIONS, SELECTION, SEND, misnamed, warn, warnMisnamed,
 } from "./options.mjs";
 import { Producers, random } from "./producers.mjs";
-import { CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, STATES } from "./protocol.mjs";
+import {
+    CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, RETRYING, STATES, USUAL,
+} from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
 import { readLimit, readTerms, toSpan, within } from "./terms.mjs";
 import { toMessage } from "./values.mjs";
@@ -46,10 +50,20 @@ function checkFilters(selection) {
 function select({ group, state, batch, ...others }) {
     warnMisnamed(others, SELECTION);
     if (!isBatch(batch)) warn(`ls ignores the batch: ${NO_BATCH}`);
-    const x = state === undefined ? undefined : STATES.indexOf(state);
+    const x = state === "retrying" ? RETRYING
+        : state === undefined || state === null ? undefined : STATES.indexOf(state);
     if (x < 1)
-        throw new TypeError(`${state} is not a state; there are ${STATES.slice(1).join(", ")}`);
+        throw new TypeError(
+            `${state} is not a state; there are ${STATES.slice(1).join(", ")}, retrying`);
     return { g: group && checkName(group, "group"), x, b: batch?.number };
+}
+
+//  Released programs rely on this default, which differs from that of all other clients.
+function warnOfDefault(command) {
+    const [verb, more] = command === DROP
+        ? ["drop", "done and cancelled tasks, with their results"] : ["retry", "cancelled tasks"];
+    warn(`${verb} without the option state also selects ${more}. Add state: "${USUAL[command]}", ` +
+        "as the command and Python do by default, or state: null for all of them.");
 }
 
 export class Client {
@@ -159,7 +173,9 @@ export class Client {
     async [FIND_BATCH](group, name, options) {
         const { batches } = await this.#query("batches", { g: group, n: name }, options);
         const { batch } = batches.find((one) => one.name === name) ?? {};
-        if (!batch) throw new Refused(`there is no batch ${group}/${name}`, { code: "unknown" });
+        if (!batch)
+            throw new Refused(`there is no batch ${group}/${name}`,
+                { code: "unknown", causeCode: Cause.NO_BATCH });
         return new Batch(this, (...request) => this.#ask(...request), [group, name], batch);
     }
 
@@ -178,11 +194,13 @@ export class Client {
         const limit = { ...readLimit(options), pending: `task ${task} has not ended` };
         const keyed = typeof task === "string";
         let i = keyed ? await findTask(this.#requests, task, limit) : checkTask(task);
+        const [g, m] = keyed ? splitKey(task) : [];
         let result;
         do {
-            const [{ t }, frames] = await this.#requests.ask(COLLECT, { i }, limit);
+            const [{ t }, frames] = await this.#requests.ask(COLLECT, { i, g, m }, limit);
             result = unpackResult(frames, t[0]);
-            if (keyed && isReplaced(result)) i = await findTask(this.#requests, task, limit);
+            i = keyed && isReplaced(result) ? await findTask(this.#requests, task, limit)
+                : result.task;
         } while (keyed && i !== result.task);
         if (result.state !== "done") throw new Failed([result]);
         if (!keep && !keyed && !this.#shared.has(task)) await this.#letGo(i, limit);
@@ -275,7 +293,16 @@ export class Client {
         checkName(tasks.group, "group");
         checkFilters(tasks);
         const limit = readLimit(options, this.#timeout);
-        return sweep(this.#requests, command, { ...select(tasks), ...fields }, limit);
+        const selection = select(tasks);
+        if (tasks.state === undefined && USUAL[command]) warnOfDefault(command);
+        if (selection.x === RETRYING) await this.#checkRetrying(limit);
+        return sweep(this.#requests, command, { ...selection, ...fields }, limit);
+    }
+
+    async #checkRetrying(limit) {
+        if (!await this.#requests.can("selections", limit))
+            throw new Refused("the broker is too old to select retrying tasks: upgrade it",
+                { code: "invalid", causeCode: Cause.UNKNOWN_OPTION });
     }
 
     //  ---------------------------------------------------------------------------------
@@ -287,6 +314,7 @@ export class Client {
 
     //  Yields all rows of a list, which the broker sends in pages.
     async *#list(o, fields, options) {
+        if (fields.x === RETRYING) await this.#checkRetrying(readLimit(options ?? {}, this.#timeout));
         for (let [a, last] = [0, 1]; a < last; ) {
             const page = await this.#query(o, { ...fields, a }, options);
             yield* page[o];

@@ -6,13 +6,14 @@ import { types } from "node:util";
 import { toSpan } from "./terms.mjs";
 import { show } from "./text.mjs";
 
-//  The broker does not do what was asked. `code` is the word for the reason in
-//  common/PROTOCOL.md, and `task` the number of the task that prevents it, if there is one. A
-//  worker function throws it to refuse a task for good.
+//  The broker does not do what was asked. `code` is its error code, `causeCode` the finer Cause,
+//  and `task` the number of the task that prevents it, if there is one. A worker function throws
+//  it to refuse a task for good.
 export class Refused extends Error {
-    constructor(message, { code, task, ...options } = {}) {
+    constructor(message, { code, causeCode, task, ...options } = {}) {
         super(message, options);
         if (code !== undefined) this.code = code;
+        if (causeCode !== undefined) this.causeCode = causeCode;
         if (task !== undefined) this.task = task;
     }
 }
@@ -93,8 +94,9 @@ const isPlain = (value) => ["string", "number", "bigint", "boolean"].includes(ty
 //  An error as another thread or process receives it, and back. Cloning alone would lose its
 //  class, and fail if one of its properties cannot be cloned.
 export function packError(error) {
-    const { name, message, code, task, sent, delay } = error;
-    const fields = Object.entries({ name, message, code, task, sent, delay, step: findBlamed(error) });
+    const { name, message, code, causeCode, task, sent, delay } = error;
+    const fields =
+        Object.entries({ name, message, code, causeCode, task, sent, delay, step: findBlamed(error) });
     return { ...Object.fromEntries(fields.filter(([, value]) => isPlain(value))), stack: tell(error) };
 }
 

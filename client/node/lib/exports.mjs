@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 export { App } from "./app.mjs";
+export { Cause } from "./causes.mjs";
 export { Client } from "./client.mjs";
 export { current } from "./dispatch.mjs";
 export { Failed, Later, Refused, TimedOut } from "./errors.mjs";

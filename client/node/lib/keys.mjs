@@ -3,7 +3,7 @@
 
 import { Refused } from "./errors.mjs";
 import { checkName, checkTask } from "./names.mjs";
-import { QUERY, REPLACED_BY } from "./protocol.mjs";
+import { QUERY } from "./protocol.mjs";
 
 //  Returns the group and the key, which may contain further slashes.
 export function splitKey(task) {
@@ -24,13 +24,9 @@ export async function findTask(requests, task, { until, signal }) {
             unknown: `no task of the group ${g} has the unique key ${JSON.stringify(m)}`,
             invalid: "the broker is too old to find a task by its key; upgrade it, or use the id",
         }[error?.code];
-        throw text ? new Refused(text, { code: error.code }) : error;
+        throw text ? new Refused(text, { code: error.code, causeCode: error.causeCode }) : error;
     }
 }
-
-//  Tells whether a later push with the same key has taken the place of a result's task.
-export const isReplaced = (result) =>
-    result.state === "cancelled" && String(result).startsWith(REPLACED_BY);
 
 export const hasKeys = ({ after }) => after?.some((task) => typeof task === "string");
 

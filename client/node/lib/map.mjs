@@ -210,11 +210,12 @@ class Mapping {
     }
 }
 
-//  Changes all selected tasks, in as many requests as that takes. Returns their number.
+//  Changes all selected tasks, in as many requests as that takes. Returns their number. The first
+//  answer fixes the bound `k`, so tasks that are pushed meanwhile stay as they are.
 export async function sweep(requests, command, selection, limit) {
     let [count, answer] = [0, { i: 0, x: 1 }];
     while (answer.x) {
-        [answer] = await requests.ask(command, { ...selection, a: answer.i }, limit);
+        [answer] = await requests.ask(command, { ...selection, a: answer.i, k: answer.k }, limit);
         count += answer.c;
     }
     return count;

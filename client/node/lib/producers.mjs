@@ -54,7 +54,7 @@ export class Producers {
         const [list, frames] = packBodies(bodies);
         const t = delay ? list.map((body) => [body, delay]) : list;
         const trace = findTrace();
-        if (trace && await this.#requests.takesMeta(limit))
+        if (trace && await this.#requests.can("meta", limit))
             terms.meta = joinTrace(terms.meta, trace);
         return this.#produce({ g: group, t, q: terms, ...batch }, frames, limit);
     }
@@ -62,7 +62,7 @@ export class Producers {
     async #pushEach(group, tasks, batch, limit) {
         const [list, frames] = packBodies(tasks.map(([body]) => body));
         const trace = findTrace();
-        const traces = trace && await this.#requests.takesMeta(limit);
+        const traces = trace && await this.#requests.can("meta", limit);
         const t = tasks.map(([, { delay = 0, ...terms }], at) =>
             [list[at], delay, traces ? { ...terms, meta: joinTrace(terms.meta, trace) } : terms]);
         return this.#produce({ g: group, t, ...batch }, frames, limit);

@@ -22,6 +22,8 @@ export const REASON_MOST = 16 << 10; //  Bytes of the text of a failure
 export const LIST_MOST = 4096; //  Elements of a list
 export const AFTER_MOST = 256; //  Tasks and batches that a task can wait for
 export const REPLACED_BY = "replaced by task "; //  Begins a replaced task's result
+export const RETRYING = 10; //  In place of a state of a selection
+export const USUAL = { [RETRY]: "dead", [DROP]: "dead" }; //  Default state in other clients
 
 export const HEARTBEAT_MS = 1000; //  Between heartbeats, until the broker announces its own
 export const LIVENESS = 3; //  Heartbeats that may be missed, likewise

@@ -3,6 +3,8 @@
 
 import { readResults } from "./batch.mjs";
 import { packBodies, unpackBody } from "./bodies.mjs";
+import { Cause } from "./causes.mjs";
+import { toOldStep } from "./compat.mjs";
 import { Refused } from "./errors.mjs";
 import { unpackResult } from "./map.mjs";
 import { Producers } from "./producers.mjs";
@@ -11,8 +13,6 @@ import { Requests } from "./requests.mjs";
 import { monotonic } from "./timers.mjs";
 import { fromRecord } from "./values.mjs";
 
-const OLD = { open: "begin", close: "end", watch: "wait", spawn: "children", read: "read",
-    write: "write", undo: "undo" };
 const OLD_FOR = 10_000; //  Milliseconds until an old broker is asked again: it may be upgraded
 
 //  Returns a result with the property `value`, which is decoded when it is first read.
@@ -20,14 +20,6 @@ export function withValue(result) {
     let known;
     const get = () => (known ??= [fromRecord(result)])[0];
     return Object.defineProperty(result, "value", { get, configurable: true });
-}
-
-//  Returns a request for a broker that knows neither failures nor the order of outcomes.
-function toOld({ o, f: { until, ...f }, ...fields }) {
-    delete f.after;
-    if (until !== undefined) f.delay = Math.max(until - Date.now(), 0);
-    if (f.first || !OLD[o]) throw new Refused("the broker is too old", { code: "command" });
-    return { ...fields, f, o: o === "watch" && fields.g ? "join" : OLD[o] };
 }
 
 //  All tasks of a process share one recorder. It connects with the first step.
@@ -55,10 +47,10 @@ export class Recorder {
         try {
             if (monotonic() >= this.#oldUntil) return await this.#ask(fields, body);
         } catch (error) {
-            if (error.message !== "o of a step is unknown") throw error;
+            if (error.causeCode !== Cause.UNKNOWN_OPERATION) throw error;
             this.#oldUntil = monotonic() + OLD_FOR;
         }
-        return { ...await this.#ask(toOld(fields), body), isOld: true };
+        return { ...await this.#ask(toOldStep(fields), body), isOld: true };
     }
 
     async #ask(fields, body) {

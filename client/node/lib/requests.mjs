@@ -1,6 +1,8 @@
 //  requests: asks the broker, and repeats each request until it is answered
 //  SPDX-License-Identifier: MPL-2.0
 
+import { Cause } from "./causes.mjs";
+import { findCause, listCapabilities, refusesSteps } from "./compat.mjs";
 import { Refused, TimedOut } from "./errors.mjs";
 import { advised } from "./full.mjs";
 import { Peer, encode } from "./peer.mjs";
@@ -19,7 +21,7 @@ export class Requests extends Peer {
     #holds = 0; //  While there are any, the program does not end
     #closed = false;
     #ticked = 0;
-    #takesMeta; //  Whether the connected broker takes metadata; undefined: not asked
+    #capabilities; //  Of the connected broker; undefined: not asked
 
     constructor(...settings) {
         super(...settings);
@@ -29,7 +31,7 @@ export class Requests extends Peer {
     //  The broker sends heartbeats only after it has received a whole message, which takes a
     //  while when it is large. So a small one goes first; its answer does not matter.
     begin() {
-        this.#takesMeta = undefined;
+        this.#capabilities = undefined;
         if (Array.from(this.#asked.values()).some(({ frames }) => frames.length > 1))
             this.send(QUERY, { r: 0, o: "ping" });
         for (const request of this.#asked.values()) this.#send(request);
@@ -58,7 +60,7 @@ export class Requests extends Peer {
             request.resolve([command, fields, frames, request.sent]);
             return;
         }
-        if (fields.e === "command") //  An older broker, which does not name the request
+        if (refusesSteps(fields))
             for (const one of this.#asked.values())
                 if (one.command === STEP) one.resolve([command, fields, frames, one.sent]);
         if (command === OUTCOME) this.#watches.get(fields.b)?.hear(fields, frames);
@@ -119,20 +121,23 @@ export class Requests extends Peer {
             const all = [header, ...frames];
             const request = { r, command, frames: all, until, pending, sent: 0 };
             const [said, answer, bodies, sent] = await this.expect(this.#answer(request, signal));
-            if (divisible && sent === 1 && (said === FULL || answer.m?.includes("one push")))
+            const cause = said === FULL || said === ERROR ? findCause(answer) : undefined;
+            if (divisible && sent === 1 && (said === FULL || cause === Cause.PUSH_TOO_LARGE))
                 throw new Refused(answer.m, { code: "full" });
             if (said === ERROR) throw Object.assign(refusal(answer), { sent });
             if (said !== FULL) return [answer, bodies];
             if (monotonic() + answer.d > until)
-                throw new TimedOut(advised(answer.m ?? "the broker has no room now"));
+                throw new TimedOut(advised(answer.m ?? "the broker has no room now", cause));
             await this.hold(sleep(answer.d, signal));
         }
     }
 
-    //  Asks once for each connection: a cluster with an old broker takes no metadata.
-    async takesMeta(limit) {
-        this.#takesMeta ??= (await this.ask(QUERY, { o: "ping" }, limit))[0].f.meta === 1;
-        return this.#takesMeta;
+    //  Tells whether the broker has a capability. Asks once for each connection.
+    async can(capability, limit) {
+        const known = this.#capabilities ??
+            listCapabilities((await this.ask(QUERY, { o: "ping" }, limit))[0].f);
+        this.#capabilities = known;
+        return known.includes(capability);
     }
 
     //  Calls `enter` with a function, and returns the value with which this is called. Ends like
@@ -190,6 +195,6 @@ export class Requests extends Peer {
     }
 }
 
-function refusal({ m, e, i }) {
-    return new Refused(m, { code: e, task: i });
+function refusal(fields) {
+    return new Refused(fields.m, { code: fields.e, causeCode: findCause(fields), task: fields.i });
 }

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from ._app import App, Function, Handle
     from ._async_client import AsyncClient
     from ._calls import Call
+    from ._causes import Cause
     from ._client import Client
     from ._dispatch import current
     from ._errors import Error, Failed, Later, Over, Refused, Timeout
@@ -33,9 +34,10 @@ if TYPE_CHECKING:
     from ._worker.serve import serve, serve_async
     from .executor import Executor
 
-__all__ = ["App", "AsyncClient", "Call", "Client", "Error", "Executor", "Failed", "Function",
-           "Handle", "InPlace", "Later", "Lock", "Options", "Over", "Payload", "Piece", "Refused",
-           "Result", "Timeout", "current", "in_place", "mapreduce", "serve", "serve_async"]
+__all__ = ["App", "AsyncClient", "Call", "Cause", "Client", "Error", "Executor", "Failed",
+           "Function", "Handle", "InPlace", "Later", "Lock", "Options", "Over", "Payload", "Piece",
+           "Refused", "Result", "Timeout", "current", "in_place", "mapreduce", "serve",
+           "serve_async"]
 __version__ = "0.2.0"
 
 #  A name is loaded when it is first used: a client needs other parts of this package than a worker,
@@ -48,7 +50,7 @@ if not TYPE_CHECKING:
                  "Result": "_values", "executor": "executor", "mapreduce": "_mapreduce",
                  "serve": "_worker.serve", "serve_async": "_worker.serve", "App": "_app",
                  "Function": "_app", "Handle": "_app", "Call": "_calls", "current": "_dispatch",
-                 "InPlace": "_in_place", "in_place": "_in_place"}
+                 "InPlace": "_in_place", "in_place": "_in_place", "Cause": "_causes"}
         if name not in homes and name not in __all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         home = importlib.import_module(f".{homes.get(name, '_errors')}", __name__)

@@ -262,7 +262,7 @@ class AsyncClient(Awaiting):
         """Cancels tasks that have not ended, and returns how many. A running one is stopped.
 
         Names the tasks by their numbers, or selects those of a group or of a batch, if wanted
-        only those in a state.
+        only those in a state or the "retrying" ones. Tasks that are pushed meanwhile stay.
 
         >>> await client.cancel(await client.push("nobody", "x"), state="running")
         0
@@ -275,7 +275,8 @@ class AsyncClient(Awaiting):
 
     async def retry(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = _tasks.DEAD, from_step: Optional[str] = None) -> int:
+            state: Optional[str] = _tasks.USUAL[wire.RETRY],
+            from_step: Optional[str] = None) -> int:
         """Makes dead or cancelled tasks ready again, and returns how many; as cancel().
 
         from_step discards this step and all later ones, so that they run again.
@@ -291,7 +292,7 @@ class AsyncClient(Awaiting):
 
     async def drop(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = _tasks.DEAD) -> int:
+            state: Optional[str] = _tasks.USUAL[wire.DROP]) -> int:
         """Deletes tasks that have ended, and returns how many; as cancel().
 
         >>> await client.drop(group="upper", state="cancelled")

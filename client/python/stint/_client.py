@@ -261,7 +261,7 @@ class Client(Blocking):
         """Cancels tasks that have not ended, and returns how many. A running one is stopped.
 
         Names the tasks by their numbers, or selects those of a group or of a batch, if wanted
-        only those in a state.
+        only those in a state or the "retrying" ones. Tasks that are pushed meanwhile stay.
 
         >>> client.cancel(client.push("nobody", "x"), state="running")
         0
@@ -274,7 +274,8 @@ class Client(Blocking):
 
     def retry(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = _tasks.DEAD, from_step: Optional[str] = None) -> int:
+            state: Optional[str] = _tasks.USUAL[wire.RETRY],
+            from_step: Optional[str] = None) -> int:
         """Makes dead or cancelled tasks ready again, and returns how many; as cancel().
 
         from_step discards this step and all later ones, so that they run again.
@@ -290,7 +291,7 @@ class Client(Blocking):
 
     def drop(
             self, *tasks: Task, group: Optional[str] = None, batch: Optional[str] = None,
-            state: Optional[str] = _tasks.DEAD) -> int:
+            state: Optional[str] = _tasks.USUAL[wire.DROP]) -> int:
         """Deletes tasks that have ended, and returns how many; as cancel().
 
         >>> client.drop(group="upper", state="cancelled")

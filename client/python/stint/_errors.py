@@ -31,7 +31,7 @@ class Error(Exception):
 
 
 class Refused(Error):
-    """The broker refuses a request; code is the word that the protocol has for the reason.
+    """The broker refuses a request; code is its error code, and cause a finer stint.Cause.
 
     A handler that raises it refuses its task: the task is dead, and is not tried again.
 
@@ -42,12 +42,12 @@ class Refused(Error):
     unknown
     """
 
-    def __init__(self, text: str = "", code: str = "") -> None:
+    def __init__(self, text: str = "", code: str = "", cause: str = "") -> None:
         super().__init__(text)
-        self.code = code
+        self.code, self.cause = code, cause
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return type(self), (str(self), self.code)
+        return type(self), (str(self), self.code, self.cause)
 
 
 class Later(Error):

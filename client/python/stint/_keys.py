@@ -31,7 +31,7 @@ async def find_task(session: Session, task: Task) -> int:
         texts = {"unknown": f"no task of the group {group} has the unique key {key!r}",
                  "invalid": "the broker is too old to find a task by its key; upgrade it, or use"
                             " the number"}
-        raise Refused(texts.get(error.code, str(error)), error.code) from None
+        raise Refused(texts.get(error.code, str(error)), error.code, error.cause) from None
     return int(answer["f"]["task"])
 
 

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import functools
 import itertools
-import re
 from typing import Optional, Sequence
 
 from . import _wire as wire
+from ._causes import Cause
+from ._compat import find_cause
 from ._errors import Refused
 from ._session import PUSHES, Apart, Request, Session, make_push
 from ._trace import join
@@ -20,7 +21,6 @@ TASKS_MAX = 2048  # of a list
 RUN_MIN = 2 * PUSHES  # tasks between single pushes that are worth a round trip of their own
 SMALL_BYTES = 64 * wire.INLINE  # of bodies that certainly fit into a message
 SKIPPED = 4 * TASKS_MAX  # tasks that go one by one after a list that has saved no single push
-TOO_OLD = re.compile("a push of its own|has only that one")  # refusals of earlier versions
 FREE = 0  # in an answer: the task is still to be pushed; None: and needs a push of its own
 
 Answer = Sequence[Optional[int]]  # for each task its number, FREE or None
@@ -32,10 +32,10 @@ class _List(Request):
     def __init__(self, frames: wire.Frames, fields: wire.Fields, count: int) -> None:
         super().__init__(wire.PUSH, frames, fields)
         self.count = count  # of its tasks
-        self.refusal = ""  # the text of FULL or an error
+        self.cause = ""  # of FULL or an error
 
     def is_apart(self, answer: wire.Fields) -> bool:
-        self.refusal = answer.get("m", "")
+        self.cause = find_cause(answer)
         return answer.get("e") not in ("unknown", "sequence")
 
 
@@ -99,7 +99,7 @@ class Lists:
             fields = await self._session._produce(request)
         except Apart:
             fields, self._is_refused = {}, True
-            if TOO_OLD.search(request.refusal):
+            if request.cause == Cause.UNKNOWN_OPERATION:
                 self._session.too_old_for_lists = self._session.begun
         if "i" in fields:
             return range(fields["i"], fields["i"] + fields["c"])

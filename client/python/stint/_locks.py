@@ -179,7 +179,8 @@ async def _take(session: LoopSession, taken: list[Hold], inside: _Inside, name: 
                 if not wait:
                     raise
             elif inside.for_ever or not wait:
-                raise Refused(f"{inside.why}, and would wait for itself", error.code) from None
+                raise Refused(f"{inside.why}, and would wait for itself", error.code,
+                              error.cause) from None
             else:
                 log.warning("%s: waiting for its end", inside.why)
         else:

@@ -10,6 +10,7 @@ from . import _wire as wire
 from ._address import Address
 from ._blocking import Connection
 from ._children import Children
+from ._compat import is_unknown, to_old_step
 from ._engine import Engine
 from ._errors import Refused
 from ._session import Request, Session, Work
@@ -19,9 +20,7 @@ from ._values import Result
 T = TypeVar("T")
 Home = tuple[str, Optional[str]]  # the endpoints of a broker, and the key file
 
-OLD_NAMES = {"open": "begin", "close": "end", "watch": "wait", "spawn": "children"}
 OLD_SECONDS = 10  # after which an old broker is asked for the new operations again
-UPGRADE = "the broker is too old for {}: upgrade the broker"
 
 #  The connections of all steps of this process: of coroutines, and of threads
 _engines: dict[Home, tuple[Engine, Connection]] = {}
@@ -61,19 +60,12 @@ class Recorder:
             try:
                 return await self._send(what, body, options, n=name, w=use, **fields)
             except Refused as error:
-                if error.code != "invalid" or not str(error).startswith(
-                        ("o of a step is unknown", "f of a step has an unknown field")):
+                if not is_unknown(error.cause):
                     raise
                 self.is_old, _old_until[self._home] = True, time.monotonic() + OLD_SECONDS
-        if "first" in options:
-            raise Refused(UPGRADE.format("first()"), "later")
-        if what in ("fail", "abandon", "suspend"):
+        if not (old := to_old_step(what, options)):
             return Answer()
-        options = {key: value for key, value in options.items() if key != "after"}
-        if "until" in options:
-            options["delay"] = max(0, options.pop("until") - int(time.time() * 1000))
-        what = "join" if what == "watch" and not options else OLD_NAMES.get(what, what)
-        return await self._send(what, body, options, n=name, w=use, **fields)
+        return await self._send(old[0], body, old[1], n=name, w=use, **fields)
 
     async def _send(self, what: str, body: Optional[bytes], options: Mapping[str, Any],
                     **fields: Any) -> Answer:

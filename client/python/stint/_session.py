@@ -14,6 +14,8 @@ from typing import (TYPE_CHECKING, Any, Awaitable, Callable, Coroutine, Iterable
 
 from . import _wire as wire
 from ._address import Address, identity
+from ._causes import Cause
+from ._compat import find_cause, list_capabilities, refuses_steps
 from ._errors import Refused
 from ._full import advised
 from ._peer import Peer
@@ -81,7 +83,7 @@ class Request:
         """
         if self.divisible:
             return self.sent == 1 and (answer.get("e") == "full"
-                                       or "one push" in answer.get("m", ""))
+                                       or find_cause(answer) == Cause.PUSH_TOO_LARGE)
         return (self.pushes is not None and len(self.pushes) > 1
                 and (answer.get("e") in ("invalid", "malformed")
                      or self.sent == 1 and answer.get("e") not in ("unknown", "sequence")))
@@ -104,7 +106,7 @@ class Session(Peer):
         self.numbers = itertools.count(1)
         self.begun = 0  # how often a connection was made
         self.too_old_for_lists = -1  # the connection on which the broker has said so
-        self._takes_meta = (-1, False)  # what the broker has said, on which connection
+        self._capabilities: tuple[int, set[str]] = -1, set()  # and on which connection
         self._asked: dict[int, Request] = {}
         self._producers: list[tuple[int, int, float]] = []  # number, next sequence, last use
         self._free = PUSHES  # further pushes that may be sent
@@ -147,8 +149,7 @@ class Session(Peer):
             answer = self._asked[number].answer
             if not answer.done():
                 answer.set_result((command, fields, frames))
-        elif command == wire.ERROR and fields.get("e") == "command":  # without a number
-            #  The broker is too old for steps, and closes the connection
+        elif refuses_steps(command, fields):
             for request in list(self._asked.values()):
                 if request.command == wire.STEP and not request.answer.done():
                     request.answer.set_result((command, fields, frames))
@@ -179,25 +180,26 @@ class Session(Peer):
                 if said in (wire.ERROR, wire.FULL) and request.is_apart(answer):
                     raise Apart
                 if said == wire.ERROR:
-                    raise Refused(answer.get("m", ""), answer.get("e", ""))
+                    raise Refused(answer.get("m", ""), answer.get("e", ""), find_cause(answer))
                 if said != wire.FULL:
                     return answer, bodies
-                request.full = answer.get("m", "") or "the broker has no room"
+                request.full = advised(answer.get("m") or "the broker has no room",
+                                       find_cause(answer))
                 await self.sleep(answer["d"] / 1000)
             finally:
                 del self._asked[number]
 
-    async def _can_trace(self) -> bool:
-        """Asks once for each connection: a cluster with an old broker takes no metadata."""
-        if self._takes_meta[0] != self.begun:
+    async def can(self, capability: str) -> bool:
+        """Returns whether the broker has a capability. Asks once for each connection."""
+        if self._capabilities[0] != self.begun:
             answer, _ = await self.ask(wire.QUERY, o="ping")
-            self._takes_meta = self.begun, answer["f"].get("meta") == 1
-        return self._takes_meta[1]
+            self._capabilities = self.begun, list_capabilities(answer["f"])
+        return capability in self._capabilities[1]
 
     async def _terms(self, options: wire.Fields) -> wire.Fields:
         """Returns the terms of a task; the trace becomes a part of its metadata."""
         terms = dict(options)
-        if (trace := terms.pop("trace", None)) and await self._can_trace():
+        if (trace := terms.pop("trace", None)) and await self.can("meta"):
             terms["meta"] = join(terms.get("meta", {}), trace)
         return terms
 
@@ -324,13 +326,14 @@ class Session(Peer):
         late = f"not within {seconds:g} s: "
         mine = [request for request in self._asked.values() if request.task is task]
         if full := next((request.full for request in mine if request.full), ""):
-            return late + advised(full)
+            return late + full
         if not self.ready and not any(request.sent for request in mine):
             return late + shown(self.absence()) + "; nothing was sent"
         if not mine:
             return late + "results are missing"
         if mine[0].command == wire.COLLECT:
-            return late + f"task {mine[0].fields['i']} has not ended"
+            task = "{g}/{m}" if "m" in mine[0].fields else "{i}"
+            return late + f"task {task.format_map(mine[0].fields)} has not ended"
         if mine[0].command == wire.LOCK and mine[0].fields.get("x") == 0:  # it waits in the queue
             return late + f"others hold the lock {mine[0].fields['n']}"
         return late + "the broker has not answered, and may still do what it was asked"

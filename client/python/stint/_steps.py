@@ -20,10 +20,11 @@ from ._address import identity
 from ._attempt import GRACE, GRACE_AFTER_WAIT, Attempt, Order, Rank, Unrecorded
 from ._branches import Receivers, current_task, settle, start_aside
 from ._children import Children
+from ._compat import UPGRADE
 from ._errors import Error, Failed, Later, Over, Refused, Timeout
 from ._failures import from_record, read_record, to_record
 from ._log import log
-from ._recorder import UPGRADE, Answer
+from ._recorder import Answer
 from ._step_terms import Tries
 from ._terms import check_name
 from ._values import Payload, Result, decode, decode_winner, enclosing, encode, handling

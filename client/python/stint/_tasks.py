@@ -8,23 +8,25 @@ from typing import Any, Iterable, Mapping, Optional, Union
 
 from . import _wire as wire
 from ._address import identity
+from ._causes import Cause
+from ._compat import is_replaced
 from ._errors import Failed, Refused
-from ._keys import Task, find_task, number_tasks
+from ._keys import Task, find_task, number_tasks, split_key
 from ._lists import Lists
 from ._session import Session
 from ._terms import are_terms, check_name, terms
 from ._values import STATES, Result
 
-NUMBERS = {name: number for number, name in STATES.items()}
+NUMBERS = {name: number for number, name in STATES.items()} | {"retrying": wire.RETRYING}
 KEPT_MAX = 65536
 SOURCES = "after", "after_batch", "after_batches"  # options that may need look-ups
 
 
 class _Usual(str):
-    """A default value; is compared with "is"."""
+    """A default state, which selects tasks of a group, but not tasks that are named."""
 
 
-DEAD = _Usual("dead")  # the state that selects tasks of a group, but not tasks that are named
+USUAL = {command: _Usual(state) for command, state in wire.USUAL.items()}
 
 
 class Kept:
@@ -58,7 +60,8 @@ async def find_batch(session: Session, name: str, group: Optional[str] = None) -
         groups = ", ".join(row["group"] for row in found)
         raise Refused(f"several groups have a batch {name}: name one as GROUP/{name},"
                       f" of {groups}", "invalid")
-    raise Refused(f"there is no batch {group + '/' if group else ''}{name}", "unknown")
+    raise Refused(f"there is no batch {group + '/' if group else ''}{name}", "unknown",
+                  Cause.NO_BATCH)
 
 
 async def number_batches(session: Session, options: dict[str, Any]) -> dict[str, Any]:
@@ -109,7 +112,7 @@ async def _push_each(session: Session, kept: Kept, group: str, bodies: list[byte
     names = set(itertools.chain(options, itertools.chain.from_iterable(each)))
     if not names.isdisjoint(SOURCES):
         each = [await number_batches(session, own) for own in each]
-    if "trace" in options and not await session._can_trace():
+    if "trace" in options and not await session.can("meta"):
         del options["trace"]
     tasks = await Lists(session, group, bodies, each, options, batch).push()
     if "after" in names:
@@ -163,6 +166,8 @@ async def select(session: Session, command: int, **fields: Any) -> int:
     while answer.get("x"):  # there is more to look at
         answer, _ = await session.ask(command, a=answer["i"], **fields)
         count += answer.get("c", 0)
+        if "k" in answer:  # the bound: tasks that are pushed meanwhile stay as they are
+            fields["k"] = answer["k"]
     return count
 
 
@@ -177,14 +182,13 @@ def take_result(answer: wire.Fields, frames: wire.Frames) -> Result:
 async def wait(session: Session, task: Task) -> Result:
     """Returns the result of a task. A key goes on to name the task that replaces its own."""
     number = await find_task(session, task)
+    key = dict(zip("gm", split_key(task))) if isinstance(task, str) else {}
     while True:
         try:
-            return take_result(*await session.ask(wire.COLLECT, i=number))
+            return take_result(*await session.ask(wire.COLLECT, i=number, **key))
         except Failed as error:
-            result = error.results[0]
-            if result.state == "cancelled" and result.startswith(wire.REPLACED_BY):
-                number = await find_task(session, task)
-            if number == result.task:
+            ended = error.results[0]
+            if not is_replaced(ended) or (number := await find_task(session, task)) == ended.task:
                 raise
 
 
@@ -195,7 +199,8 @@ async def change(session: Session, command: int, tasks: tuple[Task, ...],
     if bool(tasks) == bool(group or batch):
         raise TypeError("name tasks by their numbers, or a group or a batch, and not both")
     count = 0
-    only = {"x": state_number(state)} if state and state is not DEAD else {}
+    selected = {"x": await find_state(session, state)} if state else {}
+    only = {} if isinstance(state, _Usual) else selected
     fields: dict[str, Any] = {}
     if step is not None:
         fields.update(n=check_name(step, "step"), w=identity())
@@ -210,15 +215,16 @@ async def change(session: Session, command: int, tasks: tuple[Task, ...],
         if not group:
             answer, _ = await session.ask(wire.QUERY, o="batches", b=fields["b"])
             group = answer["f"]["batches"][0]["group"]
-    if state:
-        fields["x"] = state_number(state)
-    return await select(session, command, g=check_name(str(group)), **fields)
+    return await select(session, command, g=check_name(str(group)), **selected, **fields)
 
 
-def state_number(state: str) -> int:
-    """Returns the number of a state."""
+async def find_state(session: Session, state: str) -> int:
+    """Returns the number of the state of a selection."""
     if state not in NUMBERS:
         raise ValueError(f"{state!r} is not a state: there are {', '.join(NUMBERS)}")
+    if state == "retrying" and not await session.can("selections"):
+        raise Refused("the broker is too old to select retrying tasks: upgrade it", "invalid",
+                      Cause.UNKNOWN_OPTION)
     return NUMBERS[state]
 
 
@@ -253,7 +259,7 @@ async def ls(session: Session, group: Optional[str], state: Optional[str],
     if group:
         fields["g"] = check_name(group)
     if state:
-        fields["x"] = state_number(state)
+        fields["x"] = await find_state(session, state)
     if batch:
         fields["b"] = await find_batch(session, batch, group)
     return await rows(session, "tasks", fields, limit)
@@ -284,7 +290,7 @@ async def inputs(session: Session, task: int) -> list[Result]:
             return await body(session, "result", source)
         except Refused as error:
             raise Refused(f"the result of task {source} cannot be read: {error}",
-                          error.code) from None
+                          error.code, error.cause) from None
 
     shown = await show(session, task)
     found = await session.together(map(read, sorted(shown.get("after", ()))))

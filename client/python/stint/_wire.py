@@ -19,6 +19,8 @@ FULL, ERROR, DRAIN, PEEK = 0x67, 0x68, 0x69, 0x6a
 LIST_MAX = 4096  # elements of a list
 AFTER_MAX = 256  # tasks and batches that a task can wait for
 REPLACED_BY = b"replaced by task "  # begins a replaced task's result
+RETRYING = 10  # in place of a state of a selection
+USUAL = {RETRY: "dead", DROP: "dead"}  # default state of a selection
 
 HEARTBEAT_MS = 1000  # Between heartbeats, until the broker announces its own
 LIVENESS = 3  # Heartbeats that may be missed, likewise

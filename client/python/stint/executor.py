@@ -27,6 +27,7 @@ from typing import Any, Callable, Iterable, Iterator, Optional, TypeVar
 from . import _tasks
 from . import _wire as wire
 from ._async_client import AsyncClient
+from ._causes import Cause
 from ._errors import Error, Failed, Refused, throw
 from ._log import log
 from ._pickles import (
@@ -272,7 +273,7 @@ class Executor(concurrent.futures.Executor):
                     _tasks.push_some, client._kept, self._group,
                     [call.body for call in calls[:most]], traced({**self._options, "meta": meta}))
             except Exception as error:
-                alone = isinstance(error, Refused) and "one push" in str(error)  # is too large
+                alone = isinstance(error, Refused) and error.cause == Cause.PUSH_TOO_LARGE
                 for call in self._take(calls, 1 if alone else len(calls)):
                     self._finish(call, functools.partial(throw, error))
                 continue

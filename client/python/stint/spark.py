@@ -186,7 +186,7 @@ class _Writer(datasource.DataSourceArrowWriter):  # type: ignore[misc]
         try:
             client.drop(batch=self._path, state="cancelled")  # is denied before any change
         except Refused as error:
-            raise Refused(refusal + str(error), error.code) from None
+            raise Refused(refusal + str(error), error.code, error.cause) from None
         if not batch["waiters"]:
             self._discard(client)
             most = None if batch["max_failures"] == NO_LIMIT else batch["max_failures"]

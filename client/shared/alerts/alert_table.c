@@ -49,7 +49,7 @@ alert_table (alerts_t *self, stint_bytes_t table)
     answer_text (table, FIELD_TABLE, name, sizeof name);
     answer_text (table, FIELD_SETTING, setting, sizeof setting);
     answer_text (table, FIELD_REFUSAL, refusal, sizeof refusal);
-    stint_full_t known = stint_full_find (refusal);
+    stint_full_t known = stint_full_named (name);
     if (known == STINT_FULL_TASKS || known == STINT_FULL_MEMORY)
         s_blame (self, name, setting);
     alert_t *alert = alert_add (self, "table_full", ALERT_WAITS, name);

@@ -1,4 +1,4 @@
-//  failed: retries or deletes the dead tasks of a group that have failed for one reason
+//  failed: finds out whether dead tasks of a group have failed for a reason
 //  SPDX-License-Identifier: MPL-2.0
 
 #ifndef CLIENT_FAILED_H
@@ -10,11 +10,5 @@
 //  from the query `failures` or the line of an error. STINT_ERR_NOT_FOUND: no dead task has
 //  it, or there is no such group. STINT_ERR_INVALID: the broker is too old to know reasons.
 stint_status_t failed_find (stint_client_t *client, const char *group, const char *reason);
-
-//  Changes the selected tasks of a group that are dead for this reason, and adds their
-//  number to *count. Returns the same errors as failed_find, and changes nothing then.
-stint_status_t failed_change (stint_client_t *client, stint_change_t change,
-                              const stint_selection_t *selection, const char *reason,
-                              uint64_t *count);
 
 #endif

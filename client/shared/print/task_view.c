@@ -28,14 +28,6 @@ task_view_ended (stint_bytes_t task)
            || answer_is (task, FIELD_STATE, "cancelled");
 }
 
-bool
-task_view_replaced (stint_bytes_t reason)
-{
-    static const char start [] = STINT_REPLACED_BY;
-    return reason.size >= sizeof start
-           && memcmp (reason.data, start, sizeof start - 1) == 0;
-}
-
 char *
 task_view_state (stint_bytes_t task, char *line)
 {

@@ -16,10 +16,6 @@ bool task_view_has_payload (stint_bytes_t task);
 //  Returns true if the task has ended, successfully or not.
 bool task_view_ended (stint_bytes_t task);
 
-//  Returns true if the reason of a cancelled task says that a later push with its unique
-//  key has replaced it.
-bool task_view_replaced (stint_bytes_t reason);
-
 //  Writes the state of a task for people: "retrying" in place of "delayed" or "ready" if
 //  its last attempt has failed. Returns `line`, which must have TEXT_NUMBER_SIZE bytes.
 char *task_view_state (stint_bytes_t task, char *line);

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/library/stint_client_compat.h"
 #include "client/shared/print/answer.h"
 #include "client/web/api/api_visit.h"
 #include "common/containers/stint_memory.h"
@@ -130,8 +131,7 @@ s_on_ping (const stint_answer_t *answer, void *argument)
     api_caller_t *self = argument;
     stint_answer_t told = *answer;
     self->ping = NULL;
-    //  Over ipc, some of these brokers give every key all rights
-    if (told.status == STINT_OK && answer_is (told.message->fields, FIELD_VERSION, "0.1.0"))
+    if (told.status == STINT_OK && !stint_compat_checks_keys (told.message->fields))
         told =
             (stint_answer_t){STINT_ERR_PROTOCOL, NULL,
                              "the broker is too old to check tokens", "upgrade the broker"};

@@ -6,6 +6,7 @@
 
 #include "client/web/api/api_reply.h"
 #include "client/web/api/api_schema.h"
+#include "common/proto/stint_error.h"
 #include "common/proto/stint_task_options.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
@@ -377,6 +378,22 @@ s_print_object (stint_json_t *json, const api_schema_t *schema)
 
 //  Completes the components, which s_head has begun.
 
+#define PRINT_CAUSE(cause, name, ...) stint_json_text (json, NULL, name);
+
+//  Errors do not refer to this schema, so that a client still reads those of later
+//  versions.
+
+static void
+s_print_causes (stint_json_t *json)
+{
+    stint_json_object (json, "Cause");
+    stint_json_text (json, "type", "string");
+    stint_json_array (json, "enum");
+    STINT_ERROR_CAUSES (PRINT_CAUSE, PRINT_CAUSE)
+    stint_json_array_end (json);
+    stint_json_object_end (json);
+}
+
 static void
 s_print_components (stint_json_t *json)
 {
@@ -385,6 +402,8 @@ s_print_components (stint_json_t *json)
         s_break_line (json);
         s_print_object (json, schema);
     }
+    s_break_line (json);
+    s_print_causes (json);
     stint_json_object_end (json);
     stint_json_object (json, "responses");
     for (const api_error_t *error = api_errors; error->status; error++) {

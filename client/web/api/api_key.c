@@ -41,7 +41,7 @@ s_on_no_task (api_visit_t *self, const stint_answer_t *answer)
 {
     if (answer->message && self->wish.keyed != self->wish.route)
         s_run_for_batch (self);
-    else if (answer->status == STINT_ERR_INVALID)
+    else if (self->cause == STINT_ERROR_UNKNOWN_OPERATION)
         api_fail (self, MHD_HTTP_BAD_GATEWAY,
                   "the broker is too old to find a task by its key",
                   "upgrade it, or use the id");

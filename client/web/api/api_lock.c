@@ -19,19 +19,10 @@ s_write (api_visit_t *self, const char *operation)
     return client;
 }
 
-//  A broker without leases for locks objects to the field o or w, which are always valid.
-
-static bool
-s_is_too_old (const stint_answer_t *answer)
-{
-    return answer->status == STINT_ERR_INVALID
-           && (strstr (answer->error, ": o is ") || strstr (answer->error, ": w is "));
-}
-
 static void
 s_on_failed (api_visit_t *self, const stint_answer_t *answer)
 {
-    if (s_is_too_old (answer))
+    if (self->cause == STINT_ERROR_UNKNOWN_OPERATION)
         api_fail (self, MHD_HTTP_BAD_GATEWAY,
                   "the broker is too old for locks with a lease", "upgrade the broker");
     else if (answer->status == STINT_ERR_TAKEN)

@@ -18,7 +18,6 @@
 
 #define REPEAT_MS (24 * (int64_t) API_HOUR_MS)  //  How long after its task a key is known
 #define SAFE_MS 60000  //  Least time that a key outlasts its task, to invite a repetition
-#define TOO_LARGE "one push"  //  Words in the refusal of a push that fits in smaller parts
 #define LIKE "a line is like {\"payload\":\"hello\",\"priority\":7,\"delay_ms\":500}"
 #define PARTIAL "the first lines were pushed, as the list \"tasks\" shows; "
 #define TASK_BYTES 32  //  Most bytes of a task in a push, besides its payload and terms
@@ -134,8 +133,7 @@ s_on_refusal (api_visit_t *self, const stint_answer_t *answer)
     self->partial = push->accepted > push->existed && !s_may_repeat (push);
     api_text_t text;
     stint_json_t json = stint_json_begin (api_text_open (&text));
-    stint_json_text (&json, "error", answer->error);
-    stint_json_text (&json, "advice", s_advice_of (self, answer));
+    api_put_error (self, &json, answer->error, s_advice_of (self, answer));
     if (push->many)
         s_print_tasks (self, &json);
     stint_json_end_line (&json);
@@ -251,15 +249,6 @@ s_on_accepted (api_visit_t *self, stint_message_t *answer)
     s_go_on (self);
 }
 
-//  Returns true if the broker has refused a push for lack of room, now or at any time.
-
-static bool
-s_lacks_room (const stint_answer_t *answer)
-{
-    return answer->status == STINT_ERR_FULL
-           || (answer->status == STINT_ERR_INVALID && strstr (answer->error, TOO_LARGE));
-}
-
 static void
 s_on_not_accepted (api_visit_t *self, const stint_answer_t *answer)
 {
@@ -267,7 +256,9 @@ s_on_not_accepted (api_visit_t *self, const stint_answer_t *answer)
     uint32_t half = s_fitting (push) / 2;
     if (push->key && answer->status == STINT_ERR_TAKEN)
         s_look (self);
-    else if (push->key && half > 0 && s_lacks_room (answer)) {
+    else if (push->key && half > 0
+             && (answer->status == STINT_ERR_FULL
+                 || self->cause == STINT_ERROR_PUSH_TOO_LARGE)) {
         push->part_max = half;
         s_go_on (self);
     }

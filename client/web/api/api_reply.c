@@ -8,6 +8,7 @@
 #include "client/web/api/api_origin.h"
 #include "common/containers/stint_memory.h"
 #include "common/os/stint_log.h"
+#include "common/proto/stint_error.h"
 #include "common/text/stint_json.h"
 #include "common/text/stint_text.h"
 
@@ -160,9 +161,23 @@ api_reply_accepted (api_visit_t *self, stint_message_t *answer)
 //  Errors
 
 void
+api_put_error (const api_visit_t *self, stint_json_t *json, const char *error,
+               const char *advice)
+{
+    stint_json_text (json, "error", error);
+    stint_json_text (json, "advice", advice ? advice : "");
+    if (self->cause)
+        stint_json_text (json, "cause", stint_error_name (self->cause));
+}
+
+void
 api_fail (api_visit_t *self, unsigned status, const char *error, const char *advice)
 {
-    api_reply (self, status, api_response_error (error, advice));
+    api_text_t text;
+    stint_json_t json = stint_json_begin (api_text_open (&text));
+    api_put_error (self, &json, error, advice);
+    stint_json_end_line (&json);
+    api_reply (self, status, api_response (&text, API_JSON));
 }
 
 unsigned

@@ -5,6 +5,7 @@
 #define CLIENT_API_REPLY_H
 
 #include "client/web/api/api_visit.h"
+#include "common/text/stint_json.h"
 
 //  A body that is being written with the functions of stdio.
 
@@ -23,6 +24,10 @@ struct MHD_Response *api_response_bytes (stint_bytes_t bytes);
 
 //  Creates the response of an error. `advice` may be null.
 struct MHD_Response *api_response_error (const char *error, const char *advice);
+
+//  Writes the members of an error, with the cause if the broker has refused the request.
+void api_put_error (const api_visit_t *self, stint_json_t *json, const char *error,
+                    const char *advice);
 
 //  Adds a header with a number.
 void api_add_number (struct MHD_Response *response, const char *name, uint64_t number);

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "client/library/stint_client_compat.h"
 #include "client/shared/json/json.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
@@ -73,9 +74,8 @@ s_on_outcome (api_visit_t *self, stint_message_t *answer)
         s_reply_open (self, &outcome);
         return;
     }
-    //  GROUP/KEY names the later task now, unless that was deleted
-    if (self->wish.keyed && outcome.verdict == STINT_CANCELLED && !self->abandoned
-        && task_view_replaced (outcome.body) && outcome.id != self->replaced) {
+    if (self->wish.keyed && !self->abandoned && outcome.id != self->replaced
+        && stint_compat_is_replaced ((stint_state_t) outcome.verdict, outcome.body)) {
         self->replaced = outcome.id;
         api_run_route (self);
         return;
@@ -102,11 +102,24 @@ s_on_failure (api_visit_t *self, const stint_answer_t *answer)
         api_fail_answer (self, answer);
 }
 
+//  Names the task in a request for its outcome. The broker then follows a key.
+
+static void
+s_name_task (api_visit_t *self)
+{
+    stint_client_t *client = api_client (self);
+    stint_client_value (client, 'i', self->wish.task);
+    stint_client_name (client, 'g', self->wish.keyed ? self->wish.group : NULL);
+    stint_client_text (client, 'm', self->wish.keyed ? self->wish.key : NULL);
+}
+
 static void
 s_read (api_visit_t *self)
 {
-    api_query (self, (stint_query_t){.what = "result", .task = self->wish.task},
-               s_on_outcome, s_on_failure);
+    stint_client_request (api_client (self), STP_QUERY);
+    stint_client_text (api_client (self), 'o', "result");
+    s_name_task (self);
+    api_ask (self, api_deadline (), s_on_outcome, s_on_failure);
 }
 
 static void
@@ -128,9 +141,8 @@ api_await_result (api_visit_t *self)
         s_read (self);
         return;
     }
-    stint_client_t *client = api_client (self);
-    stint_client_request (client, STP_COLLECT);
-    stint_client_value (client, 'i', self->wish.task);
+    stint_client_request (api_client (self), STP_COLLECT);
+    s_name_task (self);
     api_ask (self, self->until, s_on_outcome, s_on_no_end);
 }
 

@@ -38,6 +38,7 @@ typedef enum {
          "time until the next attempt, instead of the back-off")                           \
     ROW (FINAL, "final", API_SWITCH, 0, 1, "no", "yes: fail permanently, without retries") \
     ROW (BATCH, "batch", API_NAME, 0, 0, NULL, "name of a batch of the group")             \
+    ROW (STATE, "state", API_TEXT, 1, 16, NULL, "select the tasks in this state instead")  \
     ROW (ABOVE, "above", API_COUNT, 0, INT64_MAX, "0", "only tasks with higher ids")       \
     ROW (GROUP, "group", API_NAME, 0, 0, NULL, "group of the schedule's tasks")            \
     ROW (LINE, "line", API_TEXT, 1, 128, NULL,                                             \

@@ -40,6 +40,8 @@ const api_member_t api_headers [] = {
 static const api_member_t s_error [] = {
     {"error", TEXT, true, "what is wrong"},
     {"advice", TEXT, true, "a suggested remedy; may be empty"},
+    {"cause", TEXT, false,
+     "why the broker has refused it: a Cause, or one of a later version"},
     {"task", NUMBER, false, "id of a dead or cancelled task"},
     {"state", TEXT, false, "state of that task"},
     {"tasks", NUMBERS, false, "push-lines: ids of the accepted tasks"},
@@ -181,6 +183,7 @@ static const api_shape_t s_shapes [] = {
     {"drop/{task}", 200, "Change", NULL, ""},
     {"cancel-all/{group}", 200, "Change", NULL, ""},
     {"retry-all/{group}", 200, "Change", NULL, ""},
+    {"drop-all/{group}", 200, "Change", NULL, ""},
     {"steps/{task}", 200, "Step", NULL, ""},
     {"send/{task}/{message}", 200, "SentMessage", NULL, ""},
     {"give/{task}/{step}", 200, "Change", NULL, ""},

@@ -124,6 +124,9 @@ api_on_answer (const stint_answer_t *answer, void *argument)
 {
     api_visit_t *self = argument;
     self->call = NULL;
+    self->cause = answer->status != STINT_OK && answer->message
+                      ? stint_client_cause_of (answer->message)
+                      : STINT_ERROR_NONE;
     if (answer->status == STINT_OK)
         self->next (self, answer->message);
     else

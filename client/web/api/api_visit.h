@@ -49,9 +49,10 @@ struct api_visit {
     int64_t timer_at;             //  See `timer`
     api_next_fn *found;           //  See api_find_batch
     uint64_t batch;               //  Number of the request's batch; 0: none
-    uint64_t replaced;            //  Last task of GROUP/KEY that a push has replaced
-    void *state;                  //  State of the call; see api_state
-    api_step_fn *clear;           //  Runs at the end
+    uint64_t replaced;          //  Last task of GROUP/KEY that an older broker has replaced
+    stint_error_cause_t cause;  //  Cause of the last answer, if that was a refusal
+    void *state;                //  State of the call; see api_state
+    api_step_fn *clear;         //  Runs at the end
 };
 
 extern const api_route_t api_push_routes [], api_result_routes [], api_work_routes [],

@@ -243,7 +243,7 @@ Test (broker, questions_of_one_turn_get_their_own_answers)
         if (message.command == STP_STATE) {
             stint_reader_t fields = stint_reader_of (message.fields);
             cr_assert_eq (message.request, (uint64_t) count + 1);
-            cr_assert_eq (stint_read_map (&fields), count % 2 == 0 ? 5 : 3);
+            cr_assert_eq (stint_read_map (&fields), count % 2 == 0 ? 6 : 3);
             stint_bytes_t name = stint_read_bytes (&fields);
             bool groups = name.size == 6 && memcmp (name.data, "groups", 6) == 0;
             cr_assert_eq (groups, count % 2 == 1);

@@ -375,6 +375,38 @@ Test (wire, keys_that_nobody_knows_are_passed_over_and_none_comes_twice)
                   STINT_WIRE_MALFORMED);
 }
 
+#define RULE(command, map) (DECODE (&message, command, map), message.fault)
+
+Test (wire, a_malformed_header_names_the_rule_that_it_breaks)
+{
+    stint_message_t message;
+    cr_expect_str_eq (RULE (STP_CREDIT, ""), "the field c is missing");
+    cr_expect_str_eq (RULE (STP_CREDIT, "\x82\xa1z\5\xa1z\5"), "the field z occurs twice");
+    cr_expect_str_eq (RULE (STP_CREDIT, "\x81\xa1z\xa1z"),
+                      "the field z must be an integer from 0");
+    cr_expect_str_eq (RULE (STP_CANCEL, "\x81\xa1g\5"),
+                      "the field g must be a str or a bin");
+    cr_expect_str_eq (RULE (STP_RETURN, "\x81\xa1t\5"), "the field t must be an array");
+    cr_expect (
+        strstr (RULE (STP_CANCEL, "\x82\xa1r\1\xa1g\xa1?"), "group in g is 1 to 64"));
+    cr_expect (strstr (RULE (STP_CANCEL, "\x82\xa1r\1\xa1t\x91\1"), "has no list"));
+    cr_expect (strstr (RULE (STP_CANCEL, "\x91\5"), "one complete msgpack map"));
+    cr_expect (strstr (RULE (STP_CANCEL, "\x81\1\1"), "a str as its key"));
+    cr_expect (strstr (RULE (STP_CANCEL, "\x81\xa1q\x92\1"), "complete msgpack"));
+}
+
+Test (wire, a_malformed_element_names_the_rule_that_it_breaks)
+{
+    stint_message_t message;
+    cr_assert_eq (DECODE (&message, STP_RESULT, "\x82\xa1r\1\xa1t\x92\x90\5"),
+                  STINT_WIRE_OK);
+    cr_expect_str_eq (stint_wire_list_fault (message),
+                      "an element of t is [task, fence, verdict, body, delay]");
+    cr_assert_eq (DECODE (&message, STP_RESULT, "\x82\xa1r\1\xa1t\x91\x94\1\1\1\1"),
+                  STINT_WIRE_OK);
+    cr_expect (strstr (stint_wire_list_fault (message), "names the next payload frame"));
+}
+
 //  ---------------------------------------------------------------------------------
 //  Limits
 

@@ -558,8 +558,12 @@ Test (core_batch, whoever_waits_for_a_task_is_told_of_its_end)
 Test (core_batch, only_so_many_may_wait_for_single_tasks)
 {
     s_push (s_batch, 1, 1);
-    for (int count = 0; count < 64; count++)
-        s_watch (1);
+    for (uint64_t count = 0; count < 64; count++) {
+        rig_begin (s_rig, STP_COLLECT);
+        rig_number (s_rig, 'r', 100 + count);
+        rig_number (s_rig, 'i', 1);
+        rig_send (s_rig, s_client);
+    }
     rig_deaf (s_rig);
     s_watch (1);
     cr_assert (rig_hear (s_rig, s_client, STP_FULL));

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/support/core_fixture.h"
+#include "tests/support/rig_request.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -364,4 +365,91 @@ Test (core_many, payload_and_last_error_of_a_task_are_read_in_any_state)
     rig_deaf (s_rig);
     s_read ("payload", 77);
     s_refused ("unknown");
+}
+
+//  ---------------------------------------------------------------------------------
+//  Bounds, retrying tasks, and waits for a key
+
+Test (core_many, the_bound_of_the_first_answer_excludes_later_tasks)
+{
+    rig_push (s_rig, s_client, "cake", 1, 300, "flour");
+    rig_deaf (s_rig);
+    s_many (STP_CANCEL, "cake", 0, 0, 0);
+    s_accepted (256, 256, EFFECTS_MORE);
+    cr_assert_eq (s_rig->last.reply.bound, 300);
+    rig_push (s_rig, s_client, "cake", 301, 2, "flour");
+    rig_request (s_rig, STP_CANCEL, NULL, "cake");
+    rig_number (s_rig, 'a', 256);
+    rig_number (s_rig, 'k', 300);
+    cr_assert_str_eq (rig_answer (s_rig, s_client), "ACCEPTED");
+    cr_assert_eq (s_rig->last.reply.count, 44);
+    cr_assert_eq (s_rig->last.reply.state, EFFECTS_ALL);
+    cr_assert_eq (s_state (301), STINT_READY);
+}
+
+Test (core_many, only_cancel_selects_retrying_tasks)
+{
+    s_ended (1, 1, 1);
+    rig_push (s_rig, s_client, "bread", 2, 1, "flour");
+    rig_deaf (s_rig);
+    s_many (STP_RETRY, "bread", STINT_RETRYING, 0, 0);
+    s_refused ("invalid");
+    s_many (STP_CANCEL, "bread", STINT_RETRYING, 0, 0);
+    s_accepted (1, 2, EFFECTS_ALL);
+    cr_assert_eq (s_state (1), STINT_CANCELLED);
+    cr_assert_eq (s_state (2), STINT_RUNNING);
+}
+
+static void
+s_replace (void)
+{
+    rig_request_push (s_rig, "cake");
+    stint_wire_field (&s_rig->header, 'q');
+    stint_write_map (&s_rig->header, 2);
+    stint_write_text (&s_rig->header, "unique");
+    stint_write_text (&s_rig->header, "doc");
+    stint_write_text (&s_rig->header, "unique_then");
+    stint_write_text (&s_rig->header, "replace");
+    rig_list (s_rig);
+    rig_item (s_rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("x")});
+    rig_send (s_rig, s_client);
+    rig_turn (s_rig);
+}
+
+static uint32_t
+s_wait_for (uint64_t id, const char *key)
+{
+    uint32_t session = rig_open (s_rig);
+    rig_request (s_rig, STP_COLLECT, NULL, "cake");
+    rig_number (s_rig, 'i', id);
+    rig_text (s_rig, 'm', key);
+    rig_send (s_rig, session);
+    rig_turn (s_rig);
+    return session;
+}
+
+Test (core_many, a_wait_for_a_key_follows_replacements_and_no_other_cancellation)
+{
+    s_replace ();
+    uint32_t by_id = s_wait_for (1, ""), early = s_wait_for (1, "doc");
+    s_replace ();
+    cr_assert_eq (rig_hear (s_rig, by_id, STP_OUTCOME)->reply.id, 1);
+    s_replace ();
+    uint32_t late = s_wait_for (1, "doc");
+    s_one (STP_DROP, 1);
+    uint32_t after_drop = s_wait_for (1, "doc");
+    cr_assert_not (rig_hear (s_rig, 0, STP_OUTCOME));
+    s_one (STP_CANCEL, 3);
+    s_replace ();
+    const uint32_t sessions [] = {early, late, after_drop, s_wait_for (3, "doc")};
+    for (size_t at = 0; at < 4; at++)
+        cr_expect_eq (rig_hear (s_rig, sessions [at], STP_OUTCOME)->reply.id, 3);
+}
+
+Test (core_many, a_wait_that_is_repeated_takes_no_more_room)
+{
+    rig_push (s_rig, s_client, "cake", 1, 1, "flour");
+    for (int count = 0; count < 3; count++)
+        s_one (STP_COLLECT, 1);
+    cr_assert_eq (s_rig->core->watches.count, 1);
 }

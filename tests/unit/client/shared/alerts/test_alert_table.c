@@ -242,8 +242,8 @@ Test (alert_table, each_refusal_leads_to_its_own_table_and_names_its_setting)
 {
     for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {
         const stint_full_row_t *row = stint_full_row (table);
-        cr_expect_eq (stint_full_find (row->text), table);
-        cr_expect (!row->early || stint_full_find (row->early) == table);
+        cr_expect_eq (stint_full_of (row->cause), table);
+        cr_expect (stint_full_named (row->name) == table);
         cr_expect (strstr (row->text, row->setting), "%s", row->text);
     }
 }
