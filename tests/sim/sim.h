@@ -58,7 +58,7 @@ typedef struct {
     uint64_t before;    //  PUSH: tasks that the batch must have, plus 1; 0: any number
     uint64_t batch;
     uint64_t id;
-    uint64_t count;
+    uint64_t count;     //  CANCEL, RETRY, DROP of a group: the bound; 0: none
     uint64_t cursor;    //  BATCH: SIM_PAUSES, SIM_RESUMES or 0
     sim_terms_t terms;  //  Terms of a push
     sim_item_t items [SIM_ITEMS];

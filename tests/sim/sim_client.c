@@ -26,7 +26,8 @@ enum {
     FOR_COLLECT,
     FOR_OTHER,
     FOR_LOCK = SIM_LOCK_REQUEST,
-    FOR_STEP = SIM_STEP_REQUEST
+    FOR_STEP = SIM_STEP_REQUEST,
+    FOR_KEY = SIM_KEY_REQUEST
 };
 
 #define REQUEST(kind, what) ((uint64_t) (kind) << 56 | (what))
@@ -392,8 +393,10 @@ s_ask (sim_t *self, uint32_t peer, stp_command_t command, uint64_t *chance)
     message.group = (uint8_t) sim_random (chance, SIM_GROUPS);
     if (command == STP_CANCEL)
         message.request = REQUEST (FOR_CANCEL, message.id);
-    else if (command == STP_COLLECT)
-        message.request = REQUEST (FOR_WATCH, message.id);
+    else if (command == STP_COLLECT) {
+        bool keyed = self->peers [peer].requests % 2 && sim_unique_name (self, &message);
+        message.request = REQUEST (keyed ? FOR_KEY : FOR_WATCH, message.id);
+    }
     else if (command == STP_QUERY) {
         message.setting = (uint8_t) sim_random (chance, 9);
         message.cursor = sim_operate_after (self, chance);

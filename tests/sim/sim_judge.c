@@ -549,6 +549,8 @@ sim_truth_said (sim_t *self, sim_said_t *said, bool running)
             break;
         case STP_OUTCOME:
             s_read_body (self, said);
+            if (reply->request >> 56 == SIM_KEY_REQUEST && !reply->batch)
+                sim_unique_told (self, reply);
             said->turn =
                 self->acked [sim_place (sim_restore_batch (self, reply->batch))].turn;
             break;

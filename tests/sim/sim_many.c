@@ -1,6 +1,7 @@
 //  sim_many: checks that CANCEL, RETRY and DROP change exactly the selected tasks
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/apply/retrying.h"
 #include "tests/sim/sim_children.h"
 #include "tests/sim/sim_clean_up.h"
 #include "tests/sim/sim_depend.h"
@@ -53,8 +54,11 @@ s_selects (const core_t *core, const sim_message_t *message, const task_t *task)
         return false;
     if (!message->more)
         return task->id == message->id;
-    return s_is_in_range (core, message, task) && task->id > message->cursor
-           && (!message->setting || task->state == message->setting);
+    bool in_state = message->setting == STINT_RETRYING
+                        ? retrying_waits (core, (uint32_t) (task - core->tasks.tasks.pool))
+                        : !message->setting || task->state == message->setting;
+    return in_state && s_is_in_range (core, message, task) && task->id > message->cursor
+           && (!message->count || task->id <= message->count);
 }
 
 void
@@ -254,6 +258,21 @@ sim_many_draw_broken (const sim_t *self, uint64_t *chance)
     return 0;
 }
 
+//  Checks that the answer to a selection has its bound, and stays within it.
+
+static void
+s_judge_bound (sim_t *self, const sim_message_t *message, const reply_t *reply)
+{
+    if (!reply || !message->more)
+        return;
+    uint64_t highest = self->broker.core->next_id - 1;
+    uint64_t bound = message->count && message->count < highest ? message->count : highest;
+    sim_check (self, reply->bound == bound && reply->id <= bound, "S17",
+               "a selection up to task %lu has the bound %lu", bound, reply->bound);
+    if (message->setting == STINT_RETRYING && reply->count > 0)
+        sim_seen (self, RARE_CANCEL_RETRYING);
+}
+
 void
 sim_many_after (sim_t *self, const sim_message_t *message)
 {
@@ -294,9 +313,11 @@ sim_many_after (sim_t *self, const sim_message_t *message)
         else if (message->more)
             s_judge_cancelled (self, before, task);
     }
+    s_judge_bound (self, message, reply);
     //  A blocked task may become ready because of the task that was cancelled before it
     //  (PROTOCOL.md, "Selecting tasks")
-    bool freed = message->command == STP_CANCEL && message->more && message->setting;
+    bool freed = message->command == STP_CANCEL && message->more
+                 && (message->setting == STINT_READY || message->setting == STINT_DELAYED);
     uint64_t changed = count + s_judge_followers (self, message);
     sim_check (self, !reply || reply->count == changed || (freed && reply->count > changed),
                "S17", "%lu tasks were changed, of %lu", reply->count, changed);

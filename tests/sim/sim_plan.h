@@ -18,15 +18,16 @@
 #define SIM_LOCKS 2                //  Number of lock names
 #define SIM_RIGHTS 3               //  Number of keys
 #define SIM_GRANTS 4               //  Recorded lock holders, more than there may be
-#define SIM_LOCK_REQUEST 7         //  Highest octet of the request numbers of locks
-#define SIM_PAUSED 8               //  GROUP: the setting that pauses a group
-#define SIM_DRAINING 9             //  GROUP: the setting that refuses new tasks
-#define SIM_PAUSES 1               //  BATCH: pause the batch
-#define SIM_RESUMES 2              //  BATCH: resume the batch
-#define SIM_LEASES 64              //  Most sessions
-#define SIM_NAMES 4                //  Number of keys and orders of tasks, including none
-#define SIM_NEEDS 6                //  Number of different needs, including none
-#define SIM_PREFERS 6              //  Number of different preferences, including none
+#define SIM_KEY_REQUEST 9   //  Highest octet of the request numbers of waits for a key
+#define SIM_LOCK_REQUEST 7  //  Highest octet of the request numbers of locks
+#define SIM_PAUSED 8        //  GROUP: the setting that pauses a group
+#define SIM_DRAINING 9      //  GROUP: the setting that refuses new tasks
+#define SIM_PAUSES 1        //  BATCH: pause the batch
+#define SIM_RESUMES 2       //  BATCH: resume the batch
+#define SIM_LEASES 64       //  Most sessions
+#define SIM_NAMES 4         //  Number of keys and orders of tasks, including none
+#define SIM_NEEDS 6         //  Number of different needs, including none
+#define SIM_PREFERS 6       //  Number of different preferences, including none
 #define SIM_LANES (10 * SIM_NAMES * SIM_NEEDS)  //  Most lanes of a group
 #define SIM_DEEP                                                                           \
     100  //  `programs` of worlds in which few tasks have children, and these have more

@@ -122,6 +122,8 @@
     X (RARE_CANCEL_WAITING, "waiting task was cancelled")                                  \
     X (RARE_CANCEL_RUNNING, "running task was cancelled")                                  \
     X (RARE_CANCEL_LATE, "cancel came after the end")                                      \
+    X (RARE_KEY_FOLLOWED, "wait for a key went on with another task")                      \
+    X (RARE_CANCEL_RETRYING, "retrying tasks were cancelled by one request")               \
     X (RARE_CANCEL_MANY, "tasks of a group were cancelled by one request")                 \
     X (RARE_RETRIED, "dead task was retried")                                              \
     X (RARE_RETRIED_CANCELLED, "cancelled task was retried")                               \

@@ -88,7 +88,11 @@ s_named (const sim_t *self, const sim_message_t *message)
     bool names = message->command == STP_COLLECT || message->command == STP_CANCEL
                  || message->command == STP_RETRY || message->command == STP_DROP
                  || (message->command == STP_QUERY && message->setting >= QUERY_TASK);
-    return names && message->id && !message->more ? sim_task (self, message->id) : NULL;
+    //  A wait for a key goes on with a task that the client may see (PROTOCOL.md,
+    //  "Waiting for a key")
+    bool keyed = message->command == STP_COLLECT && message->terms.unique;
+    return names && message->id && !message->more && !keyed ? sim_task (self, message->id)
+                                                            : NULL;
 }
 
 const sim_message_t *

@@ -103,14 +103,12 @@ sim_terms_write (const sim_terms_t *terms, uint32_t index)
         {"deadline", terms->deadline},       {"backoff", terms->backoff},
         {"backoff_max", terms->backoff_max}, {"unique_for", terms->unique_for},
         {"prefers_for", terms->prefers_for}};
-    const char letter [] = {(char) ('@' + terms->unique), 0};
-    const char *const texts [][2] = {
-        {"key", s_names [terms->key]},
-        {"order", s_names [terms->order]},
-        {"unique", terms->unique < SIM_NAMES ? s_names [terms->unique] : letter},
-        {"unique_then", thens [terms->unique_then]},
-        {"needs", sim_needs_text (terms->needs)},
-        {"prefers", sim_prefers_text (terms->prefers)}};
+    const char *const texts [][2] = {{"key", s_names [terms->key]},
+                                     {"order", s_names [terms->order]},
+                                     {"unique", sim_terms_unique (terms->unique)},
+                                     {"unique_then", thens [terms->unique_then]},
+                                     {"needs", sim_needs_text (terms->needs)},
+                                     {"prefers", sim_prefers_text (terms->prefers)}};
     const uint32_t number_count = sizeof numbers / sizeof numbers [0];
     const uint32_t text_count = sizeof texts / sizeof texts [0];
     out.size = 0;
@@ -326,4 +324,12 @@ sim_terms_recovered (sim_t *self)
         if (truth->begun && truth->terms.order && s_task (self, truth))
             s_judge_order (self, truth);
     }
+}
+
+const char *
+sim_terms_unique (uint8_t unique)
+{
+    static char letter [2];
+    letter [0] = (char) ('@' + unique);
+    return unique < SIM_NAMES ? s_names [unique] : letter;
 }

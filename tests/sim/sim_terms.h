@@ -115,6 +115,15 @@ void sim_unique_found (sim_t *self, const sim_message_t *message, const reply_t 
 void sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *reply);
 void sim_unique_recovered (sim_t *self);
 
+//  sim_unique_name turns a COLLECT into a wait for the key of a recent task, often a
+//  replaced one, and returns false if there is none. sim_unique_told checks the outcome
+//  that answers it.
+bool sim_unique_name (sim_t *self, sim_message_t *message);
+void sim_unique_told (sim_t *self, const reply_t *reply);
+
+//  Returns the text of a unique key, which is valid until the next call.
+const char *sim_terms_unique (uint8_t unique);
+
 //  In some worlds, changes the terms of most pushes so that they follow one unique key.
 void sim_unique_draw (const sim_t *self, uint64_t *chance, sim_terms_t *terms);
 

@@ -5,6 +5,11 @@
 #include "tests/sim/sim_terms.h"
 #include "tests/sim/sim_truth.h"
 
+#include "common/proto/stint_task_options.h"
+#include "common/text/stint_text.h"
+
+#include <string.h>
+
 #define LIST_NAMES 32  //  Number of unique keys in lists, including none
 
 //  The unfinished tasks that had the same unique key before the current push.
@@ -355,4 +360,54 @@ sim_unique_recovered (sim_t *self)
         truth->replaced = false;
         s_judge_shared (self, truth);
     }
+}
+
+//  ---------------------------------------------------------------------------------
+//  Waits for a key
+
+bool
+sim_unique_name (sim_t *self, sim_message_t *message)
+{
+    const sim_truth_t *truth = NULL;
+    for (uint64_t at = self->truth_count; self->broker.core && at > 0 && !truth; at--) {
+        const sim_truth_t *one = &self->truths [at - 1];
+        if (one->terms.unique && (one->replaced || message->id % 2)
+            && sim_task (self, one->id))
+            truth = one;
+    }
+    if (!truth)
+        return false;
+    message->id = truth->id;
+    message->group = truth->group;
+    message->terms.unique = truth->terms.unique;
+    return true;
+}
+
+//  The wait may end with a replaced task only if the task that has replaced it is gone
+//  (PROTOCOL.md, "Waiting for a key"), or is hidden from the client (PROTOCOL.md, "Scope").
+
+void
+sim_unique_told (sim_t *self, const reply_t *reply)
+{
+    uint64_t asked = reply->request << 8 >> 8, successor = 0;
+    const sim_truth_t *first = sim_truth_of (self, asked);
+    const sim_truth_t *told = sim_truth_of (self, reply->id);
+    sim_check (self, !first || !told || s_same (first, told), "S20",
+               "the wait for the key of task %lu ends with task %lu", asked, reply->id);
+    if (reply->id != asked)
+        sim_seen (self, RARE_KEY_FOLLOWED);
+    if (reply->state != STINT_CANCELLED || reply->place.size == 0)
+        return;
+    stint_bytes_t reason = sim_broker_fetch (reply->place, self);
+    size_t size = strlen (STINT_REPLACED_BY);
+    if (reason.size > size && memcmp (reason.data, STINT_REPLACED_BY, size) == 0)
+        stint_text_number ((stint_bytes_t){reason.data + size, reason.size - size},
+                           UINT64_MAX, &successor);
+    const task_t *task = successor ? sim_task (self, successor) : NULL;
+    sim_check (
+        self,
+        !task
+            || sim_scope_hides (self, core_right (self->broker.core, reply->session), task),
+        "S20", "the wait for a key ends with task %lu, which task %lu has replaced",
+        reply->id, successor);
 }

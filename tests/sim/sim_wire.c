@@ -277,6 +277,10 @@ s_write_collect (const sim_t *self, const sim_message_t *message)
         message->batch && sim_keeps_failed (sim_restore_batch (self, message->batch));
     stint_wire_begin (&s_header, STP_COLLECT);
     stint_wire_number (&s_header, 'r', message->request);
+    if (message->terms.unique) {
+        stint_wire_text (&s_header, 'g', sim_groups [message->group]);
+        stint_wire_text (&s_header, 'm', sim_terms_unique (message->terms.unique));
+    }
     if (!message->batch) {
         stint_wire_number (&s_header, 'i', message->id);
         return;
@@ -307,6 +311,8 @@ s_write_many (const sim_message_t *message)
     }
     stint_wire_text (&s_header, 'g', sim_groups [message->group]);
     stint_wire_number (&s_header, 'a', message->cursor);
+    if (message->count > 0)
+        stint_wire_number (&s_header, 'k', message->count);
     if (message->setting > 0)
         stint_wire_number (&s_header, 'x', message->setting);
     if (message->batch > 0)
