@@ -192,6 +192,8 @@ SIM := $(call object,tests/sim/*.c broker/backup/backups.c broker/store/store_ve
 all: $(PROGRAMS) $(B)/libstint.a $(B)/libstint.so
 
 $(B)/stint-broker: $(BROKER)
+$(B)/scrambled-broker: $(BROKER) $(T)/chaos/scramble.o
+$(B)/scrambled-broker: EXTRA = $(foreach name,wire_text wire_put full_text,-Xlinker --wrap=stint_$(name))
 $(B)/stint-worker: $(WORKER) $(B)/libstint.a
 $(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a $(B)/lazy.a
 $(B)/stint: private LIB_LIBS = -Wl,--exclude-libs,lazy.a $(shell pkg-config --libs libsodium)
@@ -215,7 +217,8 @@ $(B)/sim: $(SIM) $(PURE)
 $(B)/tables: $(call object,tests/codegen/tables*.c) $(WHOLE) $(filter-out %/main.o,$(WEB) $(DOOR))
 $(B)/tables: EXTRA = $(DOOR_LIBS)
 
-$(PROGRAMS) $(BENCHES) $(B)/bench_peers $(CRASHES) $(CHAOSES) $(SOAKS) $(PARTS) $(B)/check $(B)/sim $(B)/tables:
+$(PROGRAMS) $(BENCHES) $(B)/bench_peers $(CRASHES) $(CHAOSES) $(SOAKS) $(PARTS) $(B)/check $(B)/sim $(B)/tables \
+$(B)/scrambled-broker:
 	@echo "  link  $@"
 	$(Q)$(CC) $(LINK) -pie -o $@ $^ $(LIB_LIBS) $(EXTRA) $(LDLIBS)
 
@@ -265,7 +268,7 @@ $(SHIMS):
 	$(Q)$(CC) $(LINK) -shared -o $@ $^ $(LDLIBS)
 
 #  Builds the programs, and the tools that the scripts tests/e2e/e2e_*.sh use.
-scenes: all $(CRASHES) $(CHAOSES) $(SOAKS) $(SHIMS)
+scenes: all $(CRASHES) $(CHAOSES) $(SOAKS) $(SHIMS) $(B)/scrambled-broker
 
 #  These tests and the examples include the installed headers as users do.
 USER_INCLUDES := -Iclient/library -Iworker/library -Itests/released

@@ -161,6 +161,16 @@ try_store ()
     done
 }
 
+#  Runs the tables of selections and of errors through all front ends: try_front_ends BROKER
+try_front_ends ()
+{
+    local name
+    for name in selections causes; do
+        OLD_BROKER=$1 STINT_BIN=$bin PYTHONPATH=client/python PYTHONDONTWRITEBYTECODE=1 \
+            "$PYTHON" "tests/python/test_$name.py" > "$home/$name.log" 2>&1 || fail "$name with $1"
+    done
+}
+
 #  Tries the programs of a release with the present broker, and the other way round, over a
 #  local socket and over tcp.
 try_programs ()
@@ -188,6 +198,7 @@ try_programs ()
         STINT_BROKER=$before try_steps "steps-old-worker-$release" "$old"
     fi
     [ "$release" != 1cd8bac2 ] || try_python_steps
+    [ "$release" != 57781c0a ] || try_front_ends "$old/stint-broker"
     says '^stopped .* is paused' ask alerts || fail "alerts at $release: $(cat "$home/said")"
     if ! ask -q seen 2> /dev/null; then
         says 'too old to keep marks: upgrade it' ask note mail x || fail "a note at $release: $(cat "$home/said")"

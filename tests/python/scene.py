@@ -36,6 +36,8 @@ class Scene(unittest.TestCase):
     #  A peer is lost after 30 s of silence, also a killed one.
     heartbeat, liveness = "300ms", 100
     options = []
+    program = BIN / "stint-broker"
+    settings = ""  # its configuration file, if it has one
 
     @classmethod
     def free_port(cls):
@@ -64,7 +66,10 @@ class Scene(unittest.TestCase):
 
     @classmethod
     def start_broker(cls, liveness=None):
-        cls.broker = cls.start(BIN / "stint-broker", "--store", cls.home / "store", "--listen",
+        config = ["--config", cls.home / "broker.zpl"] if cls.settings else []
+        if config:
+            config[1].write_text(cls.settings)
+        cls.broker = cls.start(cls.program, *config, "--store", cls.home / "store", "--listen",
                                os.environ["STINT_BROKER"], "--heartbeat", cls.heartbeat,
                                "--liveness", liveness or cls.liveness, *cls.options)
 
