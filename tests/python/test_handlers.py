@@ -79,7 +79,8 @@ class Handlers(scene.Scene):
                 "if payload == b'raise': raise ValueError\n"
                 "if payload == b'text': sys.exit('no licence')")
         for kind, options in ("thread", ""), ("isolated", "processes=True"), ("loop", ""):
-            more = "\nawait asyncio.sleep(0)" * (kind == "loop")
+            #  From Python 3.14 on, asyncio does not resume a coroutine in a forked process
+            more = "\nif sys.version_info < (3, 14): await asyncio.sleep(0)" * (kind == "loop")
             self.serve(f"{kind}-fork", fork + more, options)
             for way, code in {"exit": b"5", "raise": b"1", "text": b"1", "return": b"0"}.items():
                 with self.subTest(kind, way=way):
