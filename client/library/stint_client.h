@@ -54,7 +54,7 @@ STINT_EXPORT void stint_client_set_timeout (stint_client_t *self, int timeout_ms
 STINT_EXPORT const char *stint_client_error (const stint_client_t *self);
 
 //  Returns why the broker has refused the request of the last call, or STINT_ERROR_NONE.
-//  Brokers before 0.3.0 tell only some causes.
+//  Older brokers tell only some causes.
 STINT_EXPORT stint_error_cause_t stint_client_cause (const stint_client_t *self);
 
 //  Checks that the broker answers. Sets *took_us to the round-trip time in microseconds.

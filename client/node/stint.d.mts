@@ -1056,7 +1056,7 @@ export class Refused extends Error {
     });
     /** The error code in common/PROTOCOL.md, such as `"denied"`. */
     readonly code?: string;
-    /** The finer cause. Brokers before 0.3.0 tell only some causes. */
+    /** The finer cause. Older brokers tell only some causes. */
     readonly causeCode?: Cause;
     /** The task that prevents it. */
     readonly task?: Task;
@@ -1074,6 +1074,8 @@ export class TimedOut extends Error {
     constructor(message?: string, options?: { sent?: boolean; cause?: unknown });
     /** `false`: the request has had no effect. `true`: it may have had its effect. */
     readonly sent: boolean;
+    /** The limit, if the broker had no room for the request. */
+    readonly causeCode?: Cause;
 }
 
 /** A {@link Handler} throws it to get the task again later. The attempt does not count. */

@@ -155,7 +155,8 @@ s_take_field (stint_message_t *self, size_t index, stint_reader_t *reader)
 static const char *
 s_check_limits (const stint_message_t *self)
 {
-    for (const char *letter = s_commands [self->command].required; *letter; letter++) {
+    for (const char *letter = s_commands [self->command].required; letter && *letter;
+         letter++) {
         if (!stint_wire_has (self, *letter))
             return s_fields [s_find_field (*letter)].missing;
     }
@@ -252,10 +253,10 @@ stint_wire_decode (stint_message_t *self, const stint_bytes_t *frames, size_t fr
 
     self->frames = frames + 1;
     self->frame_count = frame_count - 1;
-    if (!s_commands [self->command].name)
-        return STINT_WIRE_UNKNOWN;
     self->fault =
         s_take_map (self, (stint_bytes_t){frames [0].data + 5, frames [0].size - 5});
+    if (!s_commands [self->command].name)  //  The refusal can repeat its request number
+        return STINT_WIRE_UNKNOWN;
     return self->fault ? STINT_WIRE_MALFORMED : STINT_WIRE_OK;
 }
 

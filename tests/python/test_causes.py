@@ -36,6 +36,8 @@ class Causes(FrontEnds):
         self.command("group", "drain", "closed")
         self.assertEqual(self.command("push", "closed", "x"),
                          (75, "", "details: stint status      resume: stint group resume GROUP"))
+        self.assertEqual(json.loads(self.command("--json", "push", "closed", "x")[2])["cause"],
+                         "group_draining")
         self.assertEqual(self.push_in_c("closed"), (STINT_ERR_FULL, "group_draining"))
         with self.assertRaises(stint.Refused) as caught:
             self.python.push("closed", "x")
@@ -53,13 +55,21 @@ class Causes(FrontEnds):
         return said[2]
 
     def test_each_limit_of_a_group_has_its_hint(self):
-        for limit, value in ("max_tasks", 1), ("max_bytes", 99), ("key_tasks", 1), ("key_bytes", 99):
+        for limit, value in dict(max_tasks=1, max_bytes=99, key_tasks=1, key_bytes=99).items():
             self.command("group", "set", limit, f"{limit}={value}")
             self.python.push(limit, "x" * 60, key="k")
             self.assertEqual(self.hint_of_full("push", limit, "x" * 60, "--key", "k"),
                              f"limits: stint group list      more: stint group set GROUP {limit}=N")
             self.assertEqual(self.error_of_http(f"push/{limit}?key=k", b"x" * 60), (429, limit))
         self.assertEqual(self.push_in_c("max_tasks"), (STINT_ERR_FULL, "max_tasks"))
+        until("Node has the cause", lambda: self.refusal_in_node(
+            "client.push('max_tasks', 'x', { timeout: 300 })") == ("TimedOut", "max_tasks"))
+        until("Python has the cause", lambda: self.cause_of_timeout("max_tasks") == "max_tasks")
+
+    def cause_of_timeout(self, group):
+        with stint.Client(timeout=0.3) as client, self.assertRaises(stint.Timeout) as caught:
+            client.push(group, "x")
+        return caught.exception.cause
 
     def test_a_full_table_comes_with_its_advice(self):
         advice = "stint schedule remove NAME"
@@ -101,9 +111,10 @@ class Causes(FrontEnds):
             return self.client.push("index", payload, unique="doc", unique_then="replace")
 
         first = push("old")
-        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        with concurrent.futures.ThreadPoolExecutor(5) as pool:
             waits = [
                 pool.submit(lambda: json.loads(self.command("--json", "wait", "index/doc")[1])),
+                pool.submit(lambda: {"result": self.command("result", "index/doc")[1]}),
                 pool.submit(lambda: {"result": self.python.wait("index/doc").decode()}),
                 pool.submit(lambda: {"result": self.node(
                     "client.wait('index/doc').then(String)").get("value")}),
@@ -111,7 +122,7 @@ class Causes(FrontEnds):
             for version in range(100):  # some of these pushes come while the clients wait
                 push(f"version {version}")
             self.serve("index", "return payload")
-            self.assertEqual([wait.result()["result"] for wait in waits], ["version 99"] * 4)
+            self.assertEqual([wait.result()["result"] for wait in waits], ["version 99"] * 5)
         self.assertTrue(self.client.result(first).startswith(self.replaced))
 
 

@@ -189,6 +189,12 @@ class Selections(FrontEnds):
         self.assertEqual(self.node(f"client.drop({{ group: '{group}', state: null }})"),
                          {"value": 3, "warnings": []})
 
+    def test_python_warns_of_an_empty_filter(self):
+        group, _ = self.fill()
+        with self.assertWarnsRegex(UserWarning, "an empty state or batch") as caught:
+            self.assertEqual(self.python.drop(group=group, state=""), 3)
+        self.assertEqual(caught.filename, __file__)
+
     def test_http_names_the_states_that_a_change_can_select(self):
         status, body = self.http("retry-all/nobody?state=done", b"")
         self.assertEqual((status, json.loads(body)["advice"]), (400, "its states: dead, cancelled"))

@@ -312,6 +312,21 @@ s_is_outdated (const sim_t *self, const sim_truth_t *truth)
     return false;
 }
 
+//  Returns the task that the reason of a cancellation names as the replacing one, or 0.
+
+static uint64_t
+s_replaced_by (sim_t *self, journal_place_t place)
+{
+    uint64_t id = 0;
+    size_t size = strlen (STINT_REPLACED_BY);
+    stint_bytes_t reason =
+        place.size > size ? sim_broker_fetch (place, self) : (stint_bytes_t){NULL, 0};
+    if (reason.size > size && memcmp (reason.data, STINT_REPLACED_BY, size) == 0)
+        stint_text_number ((stint_bytes_t){reason.data + size, reason.size - size},
+                           UINT64_MAX, &id);
+    return id;
+}
+
 void
 sim_unique_retried (sim_t *self, sim_truth_t *truth)
 {
@@ -340,8 +355,10 @@ sim_unique_left_out (sim_t *self, uint64_t task)
     uint32_t slot = reserved_find (&core->reserved, left->group, text);
     bool taken = uniques_find (&kinds->uniques, left->group, text)->holders.count > 0
                  || (slot && core->reserved.keys.pool [slot].task != task);
-    sim_check (self, taken || s_is_outdated (self, sim_truth_of (self, task)), "S20",
-               "task %lu was to be retried and is not, and its key is free", task);
+    //  A selection skips a replaced task (PROTOCOL.md, "Selecting tasks")
+    bool replaced = left->state == STINT_CANCELLED && s_replaced_by (self, left->result);
+    sim_check (self, taken || replaced || s_is_outdated (self, sim_truth_of (self, task)),
+               "S20", "task %lu was to be retried and is not, and its key is free", task);
     sim_seen (self, RARE_UNIQUE_LEFT_OUT);
 }
 
@@ -389,20 +406,16 @@ sim_unique_name (sim_t *self, sim_message_t *message)
 void
 sim_unique_told (sim_t *self, const reply_t *reply)
 {
-    uint64_t asked = reply->request << 8 >> 8, successor = 0;
+    uint64_t asked = reply->request << 8 >> 8;
     const sim_truth_t *first = sim_truth_of (self, asked);
     const sim_truth_t *told = sim_truth_of (self, reply->id);
     sim_check (self, !first || !told || s_same (first, told), "S20",
                "the wait for the key of task %lu ends with task %lu", asked, reply->id);
     if (reply->id != asked)
         sim_seen (self, RARE_KEY_FOLLOWED);
-    if (reply->state != STINT_CANCELLED || reply->place.size == 0)
+    if (reply->state != STINT_CANCELLED)
         return;
-    stint_bytes_t reason = sim_broker_fetch (reply->place, self);
-    size_t size = strlen (STINT_REPLACED_BY);
-    if (reason.size > size && memcmp (reason.data, STINT_REPLACED_BY, size) == 0)
-        stint_text_number ((stint_bytes_t){reason.data + size, reason.size - size},
-                           UINT64_MAX, &successor);
+    uint64_t successor = s_replaced_by (self, reply->place);
     const task_t *task = successor ? sim_task (self, successor) : NULL;
     sim_check (
         self,

@@ -263,19 +263,32 @@ s_choose_reason (const core_t *core, const stint_message_t *message, s_choice_t 
     return possible;
 }
 
+static void
+s_refuse_state (core_t *core, stp_command_t command, effects_t *out)
+{
+    const char *between = "this change cannot select that state; its states: ";
+    core->words.size = 0;
+    for (unsigned state = 1; state <= STINT_RETRYING; state++) {
+        if (!stint_change_is_possible (command, state))
+            continue;
+        stint_words_add (&core->words, between);
+        stint_words_add (&core->words, stint_change_state_name (state));
+        between = ", ";
+    }
+    effects_refuse (out, STINT_ERROR_INVALID_VALUE, core->words.text)->brief = true;
+}
+
 //  Reads from a message which tasks are selected. Returns false when the selection was
 //  invalid; the message has then been refused.
 
 static bool
-s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice,
-          effects_t *out)
+s_choose (core_t *core, const stint_message_t *message, s_choice_t *choice, effects_t *out)
 {
     choice->state = reason_state (message->state);
     choice->from = message->name;
     choice->use = message->worker;
     if (choice->state && !stint_change_is_possible (message->command, choice->state)) {
-        effects_refuse (out, STINT_ERROR_INVALID_VALUE,
-                        "x is a state in which this is not possible for a task");
+        s_refuse_state (core, message->command, out);
         return false;
     }
     choice->group = groups_find (&core->groups, message->group);
@@ -293,8 +306,8 @@ s_choose (const core_t *core, const stint_message_t *message, s_choice_t *choice
 }
 
 //  Returns true when a task is selected and the sender may see it. When several selected
-//  tasks have the same unique key, only the first of them is retried, if the key is free. A
-//  task is not retried while one that it depends on rules it out.
+//  tasks have the same unique key, only the first that no push has replaced is retried, if
+//  the key is free. A task is not retried while one that it depends on rules it out.
 
 static bool
 s_chosen (const core_t *core, const right_t *asker, int64_t now, uint32_t slot,
@@ -307,7 +320,8 @@ s_chosen (const core_t *core, const right_t *asker, int64_t now, uint32_t slot,
            && scope_task (core, asker, slot) && s_has_step (core, task, choice)
            && (command != STP_RETRY
                || (unique_key_may_retry (core, now, task) && !dependency_bars (core, task)
-                   && !s_is_undone (core, task, choice)));
+                   && !s_is_undone (core, task, choice)
+                   && unique_key_successor (core, NULL, slot) == slot));
 }
 
 static void

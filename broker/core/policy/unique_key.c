@@ -213,14 +213,14 @@ uint32_t
 unique_key_successor (const core_t *core, const right_t *asker, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
-    if (task->state != STINT_CANCELLED)
+    stint_bytes_t key = kinds_unique (&core->groups.kinds, task);
+    if (task->state != STINT_CANCELLED || key.size == 0)
         return slot;
     stint_bytes_t reason = task_bytes (core, task->result);
     size_t size = strlen (STINT_REPLACED_BY);
     if (reason.size < size || memcmp (reason.data, STINT_REPLACED_BY, size) != 0)
         return slot;
-    uint64_t id = unique_key_task (core, asker, task->group,
-                                   kinds_unique (&core->groups.kinds, task));
+    uint64_t id = unique_key_task (core, asker, task->group, key);
     return id ? tasks_find (&core->tasks, id) : slot;
 }
 

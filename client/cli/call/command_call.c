@@ -167,6 +167,7 @@ command_code (const command_call_t *call, stint_status_t status)
     const char *text = stint_client_error (call->client);
     char hint [STINT_HINT_MAX + 96];
     const char *remedy = stint_client_hint (call->client);
+    command_note_cause (call);
     snprintf (hint, sizeof hint, "%s", remedy);
     if (!*hint && status == STINT_ERR_TIMEOUT)
         snprintf (hint, sizeof hint, "wait longer for it: --timeout 5m      broker: %s",
@@ -209,6 +210,7 @@ command_pushed (const command_call_t *call, const char *group, stint_status_t st
         return command_code (call, status);
     const char *text = stint_client_error (call->client);
     stint_error_cause_t cause = stint_client_cause (call->client);
+    command_note_cause (call);
     size_t at = 0;
     while (hints [at].hint && hints [at].cause != cause)
         at++;
@@ -317,6 +319,7 @@ command_task_numbers (command_call_t *call, uint64_t **ids)
 int
 command_fail_no_task (const command_call_t *call, uint64_t id)
 {
+    command_note_cause (call);
     return command_fail (
         COMMAND_INPUT,
         call->key_file ? "a key with the scope \"own\" sees only tasks that it has pushed"
@@ -338,6 +341,8 @@ int
 command_queried (const command_call_t *call, const stint_query_t *query,
                  stint_status_t status)
 {
+    if (status != STINT_OK)
+        command_note_cause (call);
     if (status == STINT_ERR_NOT_FOUND && query->group)
         return command_fail (COMMAND_INPUT, "all groups: stint group list",
                              "there is no group \"%s\"", query->group);

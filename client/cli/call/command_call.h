@@ -25,6 +25,9 @@ void command_set_broker (const command_call_t *call);
 //  Returns the longest time for one request in milliseconds: --timeout, or 5000.
 int command_timeout (const command_call_t *call);
 
+//  Adds the cause of the client's last refusal to the JSON of the next error message.
+void command_note_cause (const command_call_t *call);
+
 //  Prints an error message: "stint: what, where", then, if `hint` is not null, an
 //  indented line with a command that may help. With --json, prints one line of JSON to
 //  standard error instead: {"error":TEXT,"code":CODE}. Returns `code`.

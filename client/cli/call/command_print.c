@@ -15,14 +15,16 @@
 #include "client/shared/print/ending.h"
 #include "client/shared/print/text.h"
 #include "common/os/stint_say.h"
+#include "common/proto/stint_error.h"
 #include "common/text/stint_text.h"
 
 #define ERROR_SIZE 4096  //  Size of an error message
 
-static char s_last [ERROR_SIZE];  //  The last error message
-static bool s_json;               //  True if errors are printed as lines of JSON
-static const char *s_broker;      //  Value of --broker for commands in hints; null: none
-static const char *s_key_file;    //  Value of --key-file, likewise
+static char s_last [ERROR_SIZE];     //  The last error message
+static stint_error_cause_t s_cause;  //  Cause of the next error
+static bool s_json;                  //  True if errors are printed as lines of JSON
+static const char *s_broker;         //  Value of --broker for commands in hints; null: none
+static const char *s_key_file;       //  Value of --key-file, likewise
 
 void
 command_talk_json (void)
@@ -117,6 +119,12 @@ s_format (char *text, const char *format, va_list arguments)
     text [stint_text_head (stint_bytes_of (text), ERROR_SIZE - 1).size] = '\0';
 }
 
+void
+command_note_cause (const command_call_t *call)
+{
+    s_cause = call->client ? stint_client_cause (call->client) : STINT_ERROR_NONE;
+}
+
 int
 command_fail (int code, const char *hint, const char *format, ...)
 {
@@ -131,6 +139,9 @@ command_fail (int code, const char *hint, const char *format, ...)
         stint_json_t json = stint_json_begin (stderr);
         stint_json_text (&json, "error", text);
         stint_json_signed (&json, "code", code);
+        if (s_cause)
+            stint_json_text (&json, "cause", stint_error_name (s_cause));
+        s_cause = STINT_ERROR_NONE;
         stint_json_end_line (&json);
         return code;
     }

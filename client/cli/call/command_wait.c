@@ -117,6 +117,15 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     return map_group_say_idle (call, name, &group, "...") ? 0 : again;
 }
 
+command_awaited_t
+command_awaited (const char *word, uint64_t id)
+{
+    const char *slash = strchr (word, '/');
+    command_awaited_t task = {.id = id, .key = slash ? slash + 1 : NULL};
+    snprintf (task.group, sizeof task.group, "%.*s", (int) strcspn (word, "/"), word);
+    return task;
+}
+
 //  Sets the number of a task that is named by its key to that of the key's present task.
 
 static void

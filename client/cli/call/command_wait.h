@@ -5,6 +5,7 @@
 #define CLIENT_COMMAND_WAIT_H
 
 #include "client/cli/call/command.h"
+#include "common/proto/stint_stp.h"
 
 //  Returns the time, on the clock of stint_clock_ms, until which a command waits for tasks:
 //  --timeout from now. Without --timeout, the time is five seconds from now, or INT64_MAX
@@ -21,10 +22,13 @@ stint_status_t command_push_patiently (command_call_t *call, const char *group,
 //  A task to wait for. A wait for a key goes on with the task that replaces its own.
 
 typedef struct {
-    uint64_t id;        //  Number of the task; changes if the task is replaced
-    const char *group;  //  Group of the key
-    const char *key;    //  Unique key by which the user has named the task; null: none
+    uint64_t id;  //  Number of the task; changes if the task is replaced
+    char group [STINT_GROUP_MAX + 1];  //  Group of the key
+    const char *key;  //  Unique key by which the user has named the task; null: none
 } command_awaited_t;
+
+//  Returns the task `id`, which the user has named by a word. Borrows the word.
+command_awaited_t command_awaited (const char *word, uint64_t id);
 
 //  Waits until a task has ended, also across restarts of the broker. Returns COMMAND_OK
 //  if the task has ended, successfully or not; COMMAND_OPEN, without a message, if it has

@@ -137,6 +137,7 @@ s_change_one (command_call_t *call, stint_change_t change, uint64_t id)
     stint_changed_t changed;
     stint_status_t status = s_send_one (call, change, id, &changed);
     char hint [TASK_STEPS_HINT];
+    command_note_cause (call);
     if (stint_client_cause (call->client) == STINT_ERROR_NO_STEP)
         return command_fail (
             COMMAND_INPUT, task_steps_hint (call->client, id, options->from, hint),
@@ -537,9 +538,10 @@ static const char s_retry_text [] =
     "    stint retry --group resize --error-like 'No space left' --dry-run\n"
     "    stint retry 17 --from mail\n\n"
     "--group selects dead tasks, or cancelled tasks with --state cancelled. A task\n"
-    "is skipped if its --unique key is taken, a dependency has failed, or it lacks\n"
-    "the --from step. Exits with 65 if a task has succeeded, has a failed\n"
-    "dependency or does not exist, and with 75 if its --unique key is taken.\n";
+    "is skipped if it was replaced, its --unique key is taken, a dependency has\n"
+    "failed, or it lacks the --from step; --dry-run still lists the first three.\n"
+    "Exits with 65 if a task has succeeded, has a failed dependency or does not\n"
+    "exist, and with 75 if its --unique key is taken.\n";
 
 const command_t command_retry = {
     .name = "retry",

@@ -103,13 +103,12 @@ s_fail_open (const uint64_t *ids, int count)
 //  Waits until one task has ended, and prints its result.
 
 static int
-s_wait_and_print (command_call_t *call, uint64_t id, bool forever)
+s_wait_and_print (command_call_t *call, command_awaited_t task, bool forever)
 {
     stint_result_t result;
-    int code = command_wait_for (call, &(command_awaited_t){.id = id},
-                                 command_deadline (call, forever), &result);
+    int code = command_wait_for (call, &task, command_deadline (call, forever), &result);
     if (code == COMMAND_OPEN)
-        return s_fail_open ((const uint64_t []){id}, 1);
+        return s_fail_open (&task.id, 1);
     return code == COMMAND_OK ? command_print_result (call, &result) : code;
 }
 
@@ -119,6 +118,7 @@ s_fail_taken (const command_call_t *call, uint64_t id)
     const s_push_options_t *options = call->options;
     char hint [64];
     snprintf (hint, sizeof hint, "details: stint show %" PRIu64, id);
+    command_note_cause (call);
     return command_fail (COMMAND_FULL, hint,
                          "task %" PRIu64 " of group \"%s\" has the unique key \"%s\"", id,
                          call->words [0], options->task.terms.unique);
@@ -188,7 +188,7 @@ s_push (command_call_t *call, stint_bytes_t payload)
         printf ("%" PRIu64 "\n", id);
     code = follow_task (call, &options->task, id, found, options->wait);
     if (options->wait && code == COMMAND_OK)
-        code = s_wait_and_print (call, id, true);
+        code = s_wait_and_print (call, (command_awaited_t){.id = id}, true);
     return command_finish (code);
 }
 
@@ -255,10 +255,7 @@ static int
 s_wait_for_one (command_call_t *call, const char *word, uint64_t *id, int64_t until)
 {
     stint_result_t result;
-    char group [STINT_GROUP_MAX + 1];
-    const char *slash = strchr (word, '/');
-    snprintf (group, sizeof group, "%.*s", (int) strcspn (word, "/"), word);
-    command_awaited_t task = {*id, group, slash ? slash + 1 : NULL};
+    command_awaited_t task = command_awaited (word, *id);
     int code = s_await (call, &task, until, &result);
     *id = task.id;
     if (code == COMMAND_OK && call->json)
@@ -383,7 +380,8 @@ s_on_result (command_call_t *call)
     int code = command_task_number (call, call->words [0], &id);
     if (code != COMMAND_OK)
         return code;
-    return command_finish (s_wait_and_print (call, id, false));
+    return command_finish (
+        s_wait_and_print (call, command_awaited (call->words [0], id), false));
 }
 
 static const char s_result_text [] =

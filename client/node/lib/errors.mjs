@@ -31,8 +31,9 @@ export class Failed extends Error {
 //  A call has not ended within its time-out. `sent` is false if no broker can have received
 //  the request; if it is true, the request may have had its effect.
 export class TimedOut extends Error {
-    constructor(message, { sent = false, ...options } = {}) {
+    constructor(message, { sent = false, causeCode, ...options } = {}) {
         super(message, options);
+        if (causeCode !== undefined) this.causeCode = causeCode;
         this.sent = sent;
     }
 }

@@ -127,7 +127,8 @@ export class Requests extends Peer {
             if (said === ERROR) throw Object.assign(refusal(answer), { sent });
             if (said !== FULL) return [answer, bodies];
             if (monotonic() + answer.d > until)
-                throw new TimedOut(advised(answer.m ?? "the broker has no room now", cause));
+                throw new TimedOut(advised(answer.m ?? "the broker has no room now", cause),
+                    { causeCode: cause });
             await this.hold(sleep(answer.d, signal));
         }
     }

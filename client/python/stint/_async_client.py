@@ -262,7 +262,8 @@ class AsyncClient(Awaiting):
         """Cancels tasks that have not ended, and returns how many. A running one is stopped.
 
         Names the tasks by their numbers, or selects those of a group or of a batch, if wanted
-        only those in a state or the "retrying" ones. Tasks that are pushed meanwhile stay.
+        only those in a state or the "retrying" ones. Tasks that are pushed meanwhile stay. Named
+        tasks are changed one by one, up to the first that is refused.
 
         >>> await client.cancel(await client.push("nobody", "x"), state="running")
         0

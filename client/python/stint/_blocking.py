@@ -24,7 +24,7 @@ import weakref
 from typing import Any, Callable, Generator, Iterable, Optional, TypeVar
 
 from ._address import Address
-from ._errors import Error, Timeout
+from ._errors import Error
 from ._poller import Poller
 from ._session import CLOSED, Session, Work
 
@@ -118,7 +118,7 @@ class BlockingSession(Session):
                 with self._guard:
                     until, sleep = self._step(call, work, files)
                     if (now := time.monotonic()) >= end:
-                        raise Timeout(self._why_late(call, seconds or 0))
+                        raise self._late(call, seconds or 0)
                 pause = max(min(until, end, now + self.patience) - now, 0)
                 if sleep:
                     sleep.acquire(timeout=pause)
@@ -249,7 +249,7 @@ class BlockingSession(Session):
             while True:
                 until = work.send(None)
                 if time.monotonic() >= end:
-                    raise Timeout(self._why_late(self._running, seconds or 0))
+                    raise self._late(self._running, seconds or 0)
                 yield min(until, end)
         except StopIteration as stop:
             result: T = stop.value

@@ -93,12 +93,16 @@ class Over(BaseException):
 class Timeout(Error, TimeoutError):
     """The time-out of a call is over. Its text says whether the request may have had an effect.
 
+    If the broker had no room for the request, cause is the stint.Cause of that limit.
+
     >>> try:
     ...     client.wait(client.push("nobody", "x"), timeout=0.1)
     ... except stint.Timeout:
     ...     print("later, perhaps")
     later, perhaps
     """
+
+    cause = ""
 
 
 class Failed(Error):

@@ -99,11 +99,11 @@ class LoopSession(Session):
         """Some of the seconds may have been spent before."""
         if seconds is None:
             return await function(*arguments)
-        late = ""
+        late: Optional[Timeout] = None
 
         def expire(task: asyncio.Task[Any], seconds: float) -> None:
             nonlocal late
-            late = self._why_late(task, seconds)
+            late = self._late(task, seconds)
             task.cancel()
 
         task = asyncio.current_task()
@@ -114,7 +114,7 @@ class LoopSession(Session):
         except asyncio.CancelledError:
             if not late:
                 raise
-            raise Timeout(late) from None
+            raise late from None
         finally:
             timer.cancel()
 

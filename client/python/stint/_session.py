@@ -16,7 +16,7 @@ from . import _wire as wire
 from ._address import Address, identity
 from ._causes import Cause
 from ._compat import find_cause, list_capabilities, refuses_steps
-from ._errors import Refused
+from ._errors import Refused, Timeout
 from ._full import advised
 from ._peer import Peer
 from ._text import shown
@@ -53,7 +53,7 @@ class Request:
         self.divisible = False  # True if a part of the tasks can be pushed instead
         self.sent = 0  # how often
         self.is_repeated = False  # True if it was sent before the present connection
-        self.full = ""  # why the broker had no room for it
+        self.full: wire.Fields = {}  # the last answer that the broker had no room for it
 
     def produce(self, producer: int, sequence: int) -> None:
         """Makes this a push of a producer that has not sent it before."""
@@ -183,8 +183,7 @@ class Session(Peer):
                     raise Refused(answer.get("m", ""), answer.get("e", ""), find_cause(answer))
                 if said != wire.FULL:
                     return answer, bodies
-                request.full = advised(answer.get("m") or "the broker has no room",
-                                       find_cause(answer))
+                request.full = answer
                 await self.sleep(answer["d"] / 1000)
             finally:
                 del self._asked[number]
@@ -321,12 +320,19 @@ class Session(Peer):
         finally:
             self._pass_turn()
 
-    def _why_late(self, task: Any, seconds: float) -> str:
-        """Returns the text of a Timeout: what is missing, and whether it may still happen."""
+    def _late(self, task: Any, seconds: float) -> Timeout:
+        """Returns the exception for a call whose time-out is over."""
         late = f"not within {seconds:g} s: "
         mine = [request for request in self._asked.values() if request.task is task]
-        if full := next((request.full for request in mine if request.full), ""):
-            return late + full
+        full = next((request.full for request in mine if request.full), None)
+        if not full:
+            return Timeout(self._why_late(late, mine))
+        error = Timeout(late + advised(full.get("m") or "the broker has no room", find_cause(full)))
+        error.cause = find_cause(full)
+        return error
+
+    def _why_late(self, late: str, mine: list[Request]) -> str:
+        """Completes the text of a Timeout: what is missing, and whether it may still happen."""
         if not self.ready and not any(request.sent for request in mine):
             return late + shown(self.absence()) + "; nothing was sent"
         if not mine:

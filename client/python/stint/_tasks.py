@@ -8,6 +8,7 @@ from typing import Any, Iterable, Mapping, Optional, Union
 
 from . import _wire as wire
 from ._address import identity
+from ._caller import warn
 from ._causes import Cause
 from ._compat import is_replaced
 from ._errors import Failed, Refused
@@ -196,6 +197,8 @@ async def change(session: Session, command: int, tasks: tuple[Task, ...],
                  group: Optional[str], batch: Optional[str], state: Optional[str],
                  step: Optional[str] = None) -> int:
     """Cancels, retries or drops tasks; returns how many were changed."""
+    if "" in (state, batch):
+        warn("an empty state or batch selects all tasks; write None if you mean that")
     if bool(tasks) == bool(group or batch):
         raise TypeError("name tasks by their numbers, or a group or a batch, and not both")
     count = 0

@@ -375,6 +375,14 @@ Test (wire, keys_that_nobody_knows_are_passed_over_and_none_comes_twice)
                   STINT_WIRE_MALFORMED);
 }
 
+Test (wire, an_unknown_command_still_has_its_request_number)
+{
+    stint_message_t message;
+    cr_assert_eq (DECODE (&message, (stp_command_t) 0x5f, "\x81\xa1r\7"),
+                  STINT_WIRE_UNKNOWN);
+    cr_assert_eq (message.request, 7);
+}
+
 #define RULE(command, map) (DECODE (&message, command, map), message.fault)
 
 Test (wire, a_malformed_header_names_the_rule_that_it_breaks)

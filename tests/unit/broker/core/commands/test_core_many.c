@@ -446,6 +446,17 @@ Test (core_many, a_wait_for_a_key_follows_replacements_and_no_other_cancellation
         cr_expect_eq (rig_hear (s_rig, sessions [at], STP_OUTCOME)->reply.id, 3);
 }
 
+Test (core_many, a_retry_of_a_selection_skips_replaced_tasks)
+{
+    for (int count = 0; count < 3; count++)
+        s_replace ();
+    s_one (STP_CANCEL, 3);
+    rig_deaf (s_rig);
+    s_many (STP_RETRY, "cake", STINT_CANCELLED, 0, 0);
+    s_accepted (1, 3, EFFECTS_ALL);
+    cr_assert_eq (s_state (3), STINT_READY);
+}
+
 Test (core_many, a_wait_that_is_repeated_takes_no_more_room)
 {
     rig_push (s_rig, s_client, "cake", 1, 1, "flour");
