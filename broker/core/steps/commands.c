@@ -133,7 +133,8 @@ s_end (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     }
 }
 
-//  Counts a failed try, unless the request is a repeated one.
+//  Counts a failed try, unless the request is a repeated one. A backoff for the try of a
+//  recorded failure takes that failure back.
 
 static void
 s_count_try (core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
@@ -141,7 +142,8 @@ s_count_try (core_t *core, int64_t now, const step_ask_t *ask, effects_t *out)
     const step_t *step = steps_row (&core->steps, ask->step);
     record_step_t record = RECORD (STEP, .failures = ask->try);
     record.until = ask->delay > 0 ? now + (int64_t) ask->delay : 0;
-    if (!step_is_outcome (step->kind) && ask->try > step_failures (step))
+    bool reopens = step->kind == STEP_FAILED && ask->try == step_failures (step);
+    if (reopens || (!step_is_outcome (step->kind) && ask->try > step_failures (step)))
         ask_record (core, now, ask, STEP_RETRIES, &record);
     ask_tell_state (core, now, ask, out);
 }

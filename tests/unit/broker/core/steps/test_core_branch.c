@@ -108,6 +108,23 @@ Test (core_branch, a_failure_and_its_number_survive_a_crash)
     s_shows ("steps", "failed");
 }
 
+Test (core_branch, a_backoff_takes_a_recorded_failure_back)
+{
+    s_ask ("fail", "card", "declined", STINT_DEAD);
+    for (int repeat = 0; repeat < 2; repeat++) {
+        SAY ("fail", "card", "declined", "delay", .number = 0);
+        s_told (STINT_RUNNING, NULL);
+    }
+    step_scene_crash (&s_it);
+    step_scene_fail (&s_it);
+    cr_assert_eq (s_ask ("open", "card", NULL, STINT_RUNNING).attempts, 1);
+    SAY ("fail", "card", "declined", "try", .number = 2);
+    s_told (STINT_DEAD, "declined");
+    cr_assert_eq (rig_task (s_it.rig, 1)->failures, 1, "the same failure is no progress");
+    SAY ("fail", "card", "of the first try", "delay", .number = 0);
+    s_told (STINT_DEAD, "declined");
+}
+
 Test (core_branch, a_backoff_is_a_wait_until_the_next_try_begins)
 {
     for (int repeat = 0; repeat < 2; repeat++) {
