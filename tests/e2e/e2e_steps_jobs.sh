@@ -48,11 +48,11 @@ start_shell shell
 #  ---------------------------------------------------------------------------------
 #  A wait holds up only its own job
 
-#  Neither a long step nor a job that needs a processor for long uses up the grace
+#  A job has the grace between its steps
 waiting 'boss, waits' << 'END'
 stint step boss --message approval &
 stint step document -- sleep 1
-for ((SECONDS = 0; SECONDS < 2;)); do :; done
+sleep 1
 stint step ask -- bash -c 'did asked'
 wait
 END
@@ -77,8 +77,9 @@ wait
 END
 effects 'start inner nap'
 
-#  A job outside steps does not keep the worker, nor does a redirected descriptor 3
-waiting 'boss, waits' <<< 'sleep infinity > /dev/null 2>&1 & stint step boss --message approval'
+#  A job outside steps does not keep the worker until its time limit, nor does a redirected
+#  descriptor 3
+waiting 'boss, waits' --time-limit 8s --attempts 1 <<< 'sleep infinity > /dev/null 2>&1 & stint step boss --message approval'
 replies approval yes yes
 waiting 'boss, waits' <<< 'exec 3>&1; stint step one -- true; stint step boss --message approval'
 replies approval yes yes
@@ -106,6 +107,23 @@ END
 effects 'slow bad finished'
 ends dead <<< 'stint step pay --at-most-once -- bash -c "did pay; returned; sleep 1; false" & after pay'
 has err 'step pay: .*nobody knows'
+
+#  A draining worker lets the running step finish, with its inner one, and begins no other
+PATH=$bin:$PATH start_worker pages --exec 'bash -s'
+old=$last
+task=$(stint push pages --attempts 1 --backoff 1h - << 'END'
+stint step one -- bash -c 'did one; after drains; stint step inner -- bash -c "did inner"'
+stint step two -- bash -c 'did "two-$STINT_ATTEMPT"'
+END
+)
+await 'the first step runs' test -e "$home/effects.$task"
+kill "$old"
+await 'the worker drains' says 'pages.*draining' stint worker list
+echo drains >> "$home/effects.$task"
+wait "$old"
+PATH=$bin:$PATH start_worker pages --exec 'bash -s'
+gives 0 wait "$task"
+effects 'one drains inner two-2'
 
 #  ---------------------------------------------------------------------------------
 #  The first of several messages, and time stamps

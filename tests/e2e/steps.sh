@@ -41,11 +41,12 @@ gives ()
     [ "$code" -eq "$right" ] || fail "stint $*: exit code $code, not $right: $(cat "$home/err")"
 }
 
-#  Pushes a program, and waits until its task shows a line and runs nowhere: waiting PATTERN
+#  Pushes a program, and waits until its task shows a line and runs nowhere:
+#  waiting PATTERN [OPTION...]
 waiting ()
 {
     cat > "$home/program"
-    task=$(stint push shell --file "$home/program") || fail 'stint push'
+    task=$(stint push shell --file "$home/program" "${@:2}") || fail 'stint push'
     await "task $task waits: $1" says "$1" stint show "$task"
     await "task $task is delayed" says '^state     delayed' stint show "$task"
 }

@@ -92,13 +92,14 @@ s_take_finished (exec_t *self, exec_outcome_t *outcome)
     slot->finished = false;
 
     verdict_end_t end = slot_ending (slot);
-    *outcome = (exec_outcome_t){.tag = slot->tag,
-                                .verdict = verdict_of (&end),
-                                .delay_ms = slot->answer.delay_ms,
-                                .ran_ms = slot->ran_ms,
-                                .oversized = slot->oversized,
-                                .stopped = verdict_is_stopped (&end),
-                                .holder = *slot->holder ? slot->holder : NULL};
+    *outcome =
+        (exec_outcome_t){.tag = slot->tag,
+                         .verdict = verdict_of (&end),
+                         .delay_ms = slot->lines.handed_over ? 1 : slot->answer.delay_ms,
+                         .ran_ms = slot->ran_ms,
+                         .oversized = slot->oversized,
+                         .stopped = verdict_is_stopped (&end),
+                         .holder = *slot->holder ? slot->holder : NULL};
     if (outcome->verdict == VERDICT_DONE)
         outcome->result = end.output;
     else {
@@ -352,6 +353,14 @@ void
 exec_close (exec_t *self)
 {
     self->closing = true;
+}
+
+void
+exec_hand_over (exec_t *self)
+{
+    self->home.hands_over = true;
+    for (uint32_t index = 0; index < self->settings.slots; index++)
+        slot_hand_over (&self->slots [index]);
 }
 
 bool

@@ -151,6 +151,9 @@ stint_bytes_t exec_take (exec_t *self, const void *tag, size_t most, uint64_t *f
 //  answered see the end of their input, and are ended after the grace period.
 void exec_close (exec_t *self);
 
+//  Has running programs end before their next step, so that another worker can continue.
+void exec_hand_over (exec_t *self);
+
 //  Returns true if no program exists, not even a resident program without a task.
 bool exec_empty (const exec_t *self);
 

@@ -26,7 +26,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define VARIABLES 8        //  Number of variables set for programs
+#define VARIABLES 9        //  Number of variables set for programs
 #define VARIABLES_EVER 3   //  The first 3 variables do not depend on the task
 #define VARIABLE_SIZE 320  //  Size of name, value and the final null
 #define LIMITS_SIZE 1024   //  Size of the shell line that sets limits
@@ -94,19 +94,13 @@ typedef struct {
 static void
 s_copy_environment (program_t *self, bool resident)
 {
-    static char *const ours [] = {"STINT_WORKER=",
-                                  "STINT_PROGRESS_FD=",
-                                  "STINT_SLOT=",
-                                  "STINT_TASK_ID=",
-                                  "STINT_GROUP=",
-                                  "STINT_ATTEMPT=",
-                                  "STINT_FENCE=",
-                                  "STINT_STEP=",
-                                  "STINT_STEP_PIPE=",
-                                  "STINT_STEP_NAMES=",
-                                  "STINT_STEP_ONCE=",
-                                  "STINT_STEP_TIMED=",
-                                  NULL};
+    static char *const ours [] = {"STINT_WORKER=",     "STINT_PROGRESS_FD=",
+                                  "STINT_SLOT=",       "STINT_TASK_ID=",
+                                  "STINT_GROUP=",      "STINT_ATTEMPT=",
+                                  "STINT_FENCE=",      "STINT_STEP=",
+                                  "STINT_STEP_PIPE=",  "STINT_STEP_UNTIL=",
+                                  "STINT_STEP_NAMES=", "STINT_STEP_ONCE=",
+                                  "STINT_STEP_TIMED=", NULL};
     size_t count = 0;
     while (environ && environ [count])
         count++;
@@ -297,6 +291,8 @@ s_set_variables (program_t *self, const program_task_t *task, int progress)
     snprintf (self->variables [6], VARIABLE_SIZE, "STINT_FENCE=%" PRIu64, task->fence);
     snprintf (self->variables [7], VARIABLE_SIZE, STINT_STEP_PIPE "=%" PRIu64,
               (uint64_t) file.st_ino);
+    snprintf (self->variables [8], VARIABLE_SIZE, STINT_STEP_UNTIL "=%" PRId64,
+              task->grace_until);
 }
 
 static void

@@ -26,6 +26,7 @@ typedef struct {
     uint32_t attempt;        //  Value of $STINT_ATTEMPT
     uint32_t slot;           //  Value of $STINT_SLOT. Set by exec
     int64_t time_limit_ms;   //  Time limit of the task; 0: only that of the worker
+    int64_t grace_until;     //  Value of $STINT_STEP_UNTIL. Set by exec
     stint_bytes_t needs;     //  What the task needs of its worker, as "gpu=1"
     const stint_portions_t
         *portions;             //  Units that the worker offers; or null. Set by exec

@@ -92,6 +92,7 @@ s_read_step (progress_lines_t *self, const char *text)
     if (!stint_text_number (digits, EXIT_MAX, &code)
         || (code > 0 && !stint_wire_name_valid (stint_bytes_of (name))))
         return false;
+    self->has_steps = true;
     self->step_exit = (int) code;
     s_copy (self->step, name, strnlen (name, STINT_GROUP_MAX));
     self->said [0] = 0;
@@ -132,6 +133,10 @@ s_end_line (progress_lines_t *self)
     }
     if (strcmp (self->line, "forked") == 0) {
         self->forked = true;
+        return;
+    }
+    if (strcmp (self->line, STINT_STEP_HANDOVER) == 0) {
+        self->handed_over = true;
         return;
     }
     if (strcmp (self->line, "stream") == 0) {

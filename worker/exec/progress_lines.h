@@ -37,7 +37,9 @@ typedef struct {
     uint64_t exit;                   //  Exit code with which it must end; 0: none
     bool faulty;                     //  There was an invalid line
     char fault [64];                 //  Beginning of the first invalid line
-    int step_exit;                   //  Exit code of the step that has failed last; 0: none
+    bool handed_over;  //  A step has ended the program because the worker drains
+    bool has_steps;    //  The program has begun a step
+    int step_exit;     //  Exit code of the step that has failed last; 0: none
     char step [STINT_GROUP_MAX + 1];      //  Its name
     char said [STINT_STEP_TEXT_MAX + 1];  //  Its failure; empty: see standard error
 } progress_lines_t;

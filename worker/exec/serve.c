@@ -307,14 +307,16 @@ s_tell_capacity (serve_t *self)
 }
 
 //  Accepts no new tasks, returns waiting tasks to the broker, and lets running programs
-//  finish.
+//  finish, or end before their next step.
 
 static void
 s_drain (serve_t *self)
 {
     self->draining = true;
-    if (self->runner.programs)
+    if (self->runner.programs) {
         exec_close (self->runner.programs);
+        exec_hand_over (self->runner.programs);
+    }
     s_tell_capacity (self);
     s_return_waiting (self);
 }

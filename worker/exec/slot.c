@@ -187,6 +187,15 @@ s_must_end (const slot_t *self)
     return self->lines.exit > 0 && !s_is_resident (self);
 }
 
+void
+slot_hand_over (slot_t *self)
+{
+    struct flock drains = {.l_type = F_RDLCK, .l_start = STINT_STEP_DRAINS, .l_len = 1};
+    if (self->home->hands_over && self->state == SLOT_BUSY && self->lines.has_steps
+        && self->channel [SLOT_PROGRESS] >= 0)
+        fcntl (self->channel [SLOT_PROGRESS], F_OFD_SETLK, &drains);
+}
+
 static void
 s_on_progress (slot_t *self, int64_t now)
 {
@@ -194,6 +203,7 @@ s_on_progress (slot_t *self, int64_t now)
     bool streams = self->lines.streams;
     if (!progress_lines_read (&self->lines, self->channel [SLOT_PROGRESS]))
         stint_close (&self->channel [SLOT_PROGRESS]);
+    slot_hand_over (self);
     if (!streams && self->lines.streams && !s_is_resident (self))
         stream_begin (&self->stream, now);
     if (!forked && self->lines.forked && self->ending != ENDING_NONE)
@@ -614,6 +624,7 @@ s_begin (slot_t *self, int64_t now)
 {
     self->started = now;
     self->until = self->limit_ms ? now + self->limit_ms : EXEC_NEVER;
+    self->task.grace_until = self->limit_ms ? self->until - self->limit_ms / 4 : 0;
     self->unread = true;
     self->oversized = false;
     self->holder [0] = 0;

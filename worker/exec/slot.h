@@ -53,6 +53,7 @@ typedef struct {
     const exec_settings_t *settings;  //  The settings, with defaults filled in
     program_t *program;               //  Starts programs
     stint_portions_t *portions;       //  Units that the worker offers; or null
+    bool hands_over;                  //  Programs end before their next step
     int epoll;  //  Watches all channels; event data: number * SLOT_CHANNELS + channel
 } slot_home_t;
 
@@ -135,6 +136,9 @@ void slot_end (slot_t *self, verdict_ending_t why, int64_t now);
 //  Closes the input of a resident program that is waiting, because there are no more tasks.
 //  If the program still runs after the grace period, it is killed.
 void slot_close (slot_t *self, int64_t now);
+
+//  Tells the steps of a program if the worker hands its tasks over.
+void slot_hand_over (slot_t *self);
 
 //  Handle an event of a channel, and the end of the time in `until`.
 void slot_on_event (slot_t *self, unsigned channel, int64_t now);

@@ -107,7 +107,6 @@ s_block_signals (void)
     sigaddset (&signals, SIGHUP);
     sigaddset (&signals, SIGPIPE);  //  Standard error has no reader if the worker has died
     sigaddset (&signals, TASK_STEP_RAN);
-    sigaddset (&signals, TASK_WAIT_ENDED);
     sigprocmask (SIG_BLOCK, &signals, NULL);
 }
 
@@ -528,6 +527,8 @@ s_on_step (command_call_t *call)
         code = s_begin (&self, call);
     if (code != COMMAND_OK)
         return code;
+    if (!self.trial)
+        task_program_hand_over ();
     stint_branch_t *branch = &self.branch;
     branch->state = STINT_RUNNING;
     branch->step.once = options->once && !self.trial;
@@ -540,8 +541,6 @@ s_on_step (command_call_t *call)
     code = runs           ? s_run_command (&self)
            : options->map ? s_run_children (&self)
                           : s_wait (&self);
-    if (code == COMMAND_OK && !runs)
-        task_program_notify (TASK_WAIT_ENDED);
     //  At its time limit the outer step fails, and kills this one
     if (code != COMMAND_OK && !options->once && step_scope_is_late ())
         poll (NULL, 0, 2 * STEP_GRACE_MS);
@@ -575,7 +574,7 @@ s_write_checkpoint (s_step_t *self, stint_bytes_t value)
         status =
             stint_client_write_checkpoint (self->call->client, &self->branch.step, value);
     while (step_answer_again (self->call, status));
-    task_program_notify (TASK_STEP_RAN);
+    task_program_notify ();
     return status == STINT_OK ? COMMAND_OK
                               : step_answer_fail (self->call, &self->branch.step, status);
 }

@@ -80,7 +80,7 @@ s_on_input (struct pollfd *input)
         task_program_count (true);
     }
     else if (ioctl (input->fd, FIONREAD, &unread) == 0 && unread > 0)
-        task_program_notify (TASK_STEP_RAN);
+        task_program_notify ();
 }
 
 //  Returns when the command has ended, and its output too.

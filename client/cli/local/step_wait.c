@@ -3,8 +3,7 @@
 //
 //  Each wait is a process that polls the broker. The one with the highest process ID also
 //  looks at the program, which leaves at once if all its jobs are held up, and otherwise
-//  after a grace without a running step. The grace is counted in looks that find no busy
-//  process, so a slow machine does not use it up between two steps.
+//  after the grace.
 //
 //  The broker may have ended a wait whose process has not polled yet, so it needs the names
 //  of all waits. Each has its name in a memory file, whose descriptor is in its mark.
@@ -14,6 +13,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 
@@ -22,22 +22,21 @@
 #include "client/cli/local/task_jobs.h"
 #include "client/cli/local/task_marks.h"
 #include "client/cli/local/task_program.h"
+#include "common/os/stint_clock.h"
 #include "common/os/stint_exit.h"
 #include "common/os/stint_procfs.h"
+#include "common/os/stint_step_pipe.h"
 #include "common/os/stint_write.h"
 #include "common/proto/stint_pack.h"
 
-#define LOOK_MS 25           //  Interval of looks at the program
-#define POLL_MS 100          //  Interval of questions to the broker
-#define GRACE_MS 500         //  Idle time after which the program leaves
-#define LONG_GRACE_MS 10000  //  The same after the end of another wait
-#define BUSY_MS 30000    //  Time after which it leaves although it computes outside steps
+#define LOOK_MS 25       //  Interval of looks at the program
+#define POLL_MS 100      //  Interval of questions to the broker
+#define GRACE_MS 10000   //  Time without a running step after which the program leaves
 #define TOGETHER_MS 100  //  Time in which waits begin that cannot see each other
 
 typedef struct {
-    int grace_ms;           //  Idle time after which the program leaves
-    int quiet_ms;           //  Time since a step has run
-    int idle_ms;            //  Part of it in which no process was busy
+    int64_t ran_at;         //  When a step has last run
+    int64_t until;          //  End of any grace, before the time limit of the task; 0: none
     stint_writer_t others;  //  Names of the other waits, when the program leaves
 } s_wait_t;
 
@@ -70,10 +69,8 @@ s_is_quiet (s_wait_t *self)
                 || task_marks_any (MARK_RUNS, s_is_running, NULL)
                 || task_marks_any (MARK_ENDS, NULL, NULL);
     runs |= s_take_signal (TASK_STEP_RAN);
-    if (s_take_signal (TASK_WAIT_ENDED))
-        self->grace_ms = LONG_GRACE_MS;
     if (runs)
-        self->quiet_ms = self->idle_ms = 0;
+        self->ran_at = stint_clock_ms ();
     return !runs;
 }
 
@@ -102,9 +99,8 @@ s_should_leave (s_wait_t *self)
     if (!s_is_quiet (self))
         return false;
     task_jobs_t jobs = task_jobs_all ();
-    self->quiet_ms += LOOK_MS;
-    self->idle_ms += jobs.busy ? 0 : LOOK_MS;
-    bool over = self->idle_ms > self->grace_ms || self->quiet_ms > BUSY_MS;
+    int64_t now = stint_clock_ms ();
+    bool over = now > self->ran_at + GRACE_MS || (self->until && now > self->until);
     if (jobs.active && !over)
         return false;
     task_marks_gate (F_WRLCK);
@@ -181,8 +177,9 @@ step_wait (const command_call_t *call, stint_branch_t *branch, step_poll_fn *ask
                              strerror (errno));
     task_marks_set (MARK_WAITS, name + 1);
     task_program_count (false);
-    s_take_signal (TASK_WAIT_ENDED);
-    s_wait_t self = {.grace_ms = GRACE_MS};
+    const char *until = getenv (STINT_STEP_UNTIL);
+    s_wait_t self = {.ran_at = stint_clock_ms (),
+                     .until = until ? strtoll (until, NULL, 10) : 0};
     int code = COMMAND_OK;
     while (code == COMMAND_OK && branch->state == STINT_DELAYED) {
         if (branch->legacy) {

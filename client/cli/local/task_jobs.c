@@ -73,8 +73,8 @@ s_look (task_jobs_t *self, pid_t pid)
     }
     pid_t *children = stint_procfs_children (pid);
     char state = stint_procfs_stat (pid).state;
-    self->busy |= state == 0 || stint_procfs_is_busy (pid);
-    self->active |= self->busy || (!*children && state != 'Z' && !s_waits_for_pipe (pid));
+    bool busy = state == 0 || stint_procfs_is_busy (pid);
+    self->active |= busy || (!*children && state != 'Z' && !s_waits_for_pipe (pid));
     self->trace +=
         ((uint64_t) pid << 32) + s_number (pid, "status", '\n', "voluntary_ctxt_switches:");
     for (const pid_t *child = children; *child; child++)

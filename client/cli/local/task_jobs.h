@@ -9,9 +9,9 @@
 #include <sys/types.h>
 
 typedef struct {
-    bool held;       //  A process waits in a step, or ends the program
-    bool busy;       //  Another one computes, or waits for a processor or the disk
-    bool active;     //  Another one may go on by itself: it waits for no child and no pipe
+    bool held;  //  A process waits in a step, or ends the program
+    bool
+        active;  //  Another one may go on by itself: it runs, or waits for no child or pipe
     uint64_t trace;  //  Differs between two looks if another one has run meanwhile
 } task_jobs_t;
 

@@ -50,10 +50,16 @@ s_lock (short type, off_t from, off_t size)
 }
 
 static bool
-s_is_claimed (void)
+s_is_locked (off_t byte)
 {
-    struct flock range = {.l_type = F_WRLCK, .l_start = CLAIM, .l_len = 1};
+    struct flock range = {.l_type = F_WRLCK, .l_start = byte, .l_len = 1};
     return fcntl (s_locks, F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK;
+}
+
+bool
+task_marks_worker_drains (void)
+{
+    return s_is_locked (STINT_STEP_DRAINS);
 }
 
 //  The kernel prefers readers, so without a claim many polling waits would starve an owner.
@@ -61,7 +67,7 @@ s_is_claimed (void)
 void
 task_marks_gate (short type)
 {
-    while (type == F_RDLCK && s_is_claimed ())
+    while (type == F_RDLCK && s_is_locked (CLAIM))
         poll (NULL, 0, CLAIM_MS);
     if (type == F_WRLCK)
         s_lock (F_RDLCK, CLAIM, 1);

@@ -20,6 +20,9 @@ typedef bool (task_marks_fn) (pid_t pid, void *argument);
 //  Returns false if this process has no pipe. The other functions then do nothing.
 bool task_marks_open (void);
 
+//  Returns true if the worker asks the program to end before its next step.
+bool task_marks_worker_drains (void);
+
 //  Sets a mark of this process to a value below 65536; 0 removes it.
 void task_marks_set (task_mark_t mark, int value);
 

@@ -64,16 +64,17 @@ task_program_is_stopped (void)
 }
 
 static bool
-s_signal (pid_t pid, void *signal)
+s_signal (pid_t pid, void *argument)
 {
-    kill (pid, *(const int *) signal);
+    (void) argument;
+    kill (pid, TASK_STEP_RAN);
     return false;
 }
 
 void
-task_program_notify (int signal)
+task_program_notify (void)
 {
-    task_marks_any (MARK_WAITS, s_signal, &signal);
+    task_marks_any (MARK_WAITS, s_signal, NULL);
 }
 
 //  Tells the worker which step has failed with this code, 0: none, and whether it must end
@@ -100,6 +101,16 @@ s_report (int code, bool ends)
            && stint_write (TASK_PIPE_FD, lines, size) == 0;
 }
 
+void
+task_program_hand_over (void)
+{
+    if (getenv (OUTER) || !task_marks_open () || !task_marks_worker_drains ())
+        return;
+    fputs ("stint: the worker drains, so another attempt continues\n", stderr);
+    dprintf (TASK_PIPE_FD, STINT_STEP_HANDOVER "\n");
+    task_program_end (STINT_EXIT_LATER, false);
+}
+
 //  An inner step passes the gate, because its owner may be waiting for the outer step.
 
 void
@@ -120,7 +131,7 @@ task_program_enter (void)
 void
 task_program_count (bool counts)
 {
-    task_program_notify (TASK_STEP_RAN);
+    task_program_notify ();
     task_marks_set (MARK_RUNS, counts);
 }
 

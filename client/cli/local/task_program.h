@@ -14,9 +14,8 @@
 #include <signal.h>
 #include <stdbool.h>
 
-//  Signals for the steps that wait. Any other process would ignore them.
-#define TASK_STEP_RAN SIGURG      //  A step has run or was replayed
-#define TASK_WAIT_ENDED SIGWINCH  //  A wait has ended
+//  Tells the steps that wait that a step has run. Any other process would ignore it.
+#define TASK_STEP_RAN SIGURG
 
 //  Returns true if this process belongs to the program of a task: $STINT_TASK_ID is set,
 //  and is not 0.
@@ -29,8 +28,11 @@ bool task_program_is_linked (void);
 //  Returns true if a signal, which this process has blocked, tells the program to stop.
 bool task_program_is_stopped (void);
 
-//  Sends one of the signals above to the steps that wait.
-void task_program_notify (int signal);
+//  Sends TASK_STEP_RAN to the steps that wait.
+void task_program_notify (void);
+
+//  Ends the program if its worker drains, unless this process is inside another step.
+void task_program_hand_over (void);
 
 //  Counts this process as a running step until it ends. Does not return if the program is
 //  about to end.
