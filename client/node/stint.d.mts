@@ -543,10 +543,14 @@ export interface Schedule {
 }
 
 /** What is left of a value after JSON: a Date becomes text. Bytes stay bytes as a whole result. */
-export type Json<T> =
-    T extends ArrayBufferView ? Buffer :
+export type Json<T> = T extends ArrayBufferView ? Buffer : JsonPart<T>;
+
+type JsonPart<T> =
     T extends { toJSON(): infer Converted } ? Converted :
-    T extends object ? { [Key in keyof T]: Json<T[Key]> } : T;
+    T extends object ? { [Key in keyof T]: JsonPart<T[Key]> } : T;
+
+/** What a step returns in every attempt, if its function returns T. */
+export type Recorded<T> = 0 extends 1 & T ? any : T extends ArrayBuffer ? Buffer : Json<T>;
 
 /** Types that would not arrive as they were sent. */
 type NoJson = ArrayBufferView | ArrayBuffer | { toJSON(): unknown } | Function | bigint | symbol |
@@ -805,7 +809,9 @@ export interface StepOptions {
 export type Moment = { at: Date } | { at: string; zone?: string };
 
 /** What can end {@link Payload.first}. */
-export type Case = { message: string } | { delay: Span } | Moment;
+export type Case = { message: string } | { delay: Span } | Moment |
+    { step: (signal: AbortSignal) => unknown } |
+    ({ children: Iterable<Body | Call<unknown>>; group: string } & ChildrenOptions<unknown>);
 
 export interface ReceiveOptions {
     /** The longest time to wait, or its end. */
@@ -871,9 +877,9 @@ export class Payload extends Buffer {
      * const receipt = await task.step("charge", () => charge(card));
      */
     step<T>(name: string, work: (signal: AbortSignal) => T | Promise<T>,
-        options: StepOptions & { timeLimit: Span }): Promise<T>;
+        options: StepOptions & { timeLimit: Span }): Promise<Recorded<T>>;
     /** Runs a function unless its outcome is recorded. Without `timeLimit` it gets no signal. */
-    step<T>(name: string, work: () => T | Promise<T>, options?: StepOptions): Promise<T>;
+    step<T>(name: string, work: () => T | Promise<T>, options?: StepOptions): Promise<Recorded<T>>;
 
     /**
      * Returns the last value that this or an earlier attempt has written, or undefined.
@@ -910,8 +916,9 @@ export class Payload extends Buffer {
     receive(name: string, message: string, options?: ReceiveOptions): Promise<any>;
 
     /**
-     * Waits for the first of up to 16 messages and times. Returns the name of its case, and the
-     * value of its message. The other messages are not consumed.
+     * Waits for the first of up to 16 messages, times, steps and children, and returns the name and
+     * the value of its case. Other messages are not consumed, other children are cancelled, and the
+     * signals of other steps are aborted.
      *
      * @param name is that of a step
      * @example

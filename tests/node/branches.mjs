@@ -8,7 +8,10 @@ import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { setTimeout as nap } from "node:timers/promises";
 
+import { Recorder } from "../../client/node/lib/recorder.mjs";
 import { App, Later, Refused, current } from "../../client/node/stint.mjs";
+
+Recorder.prototype.grace = 1000;
 
 export const effects = (file) =>
     (existsSync(file) ? String(readFileSync(file)).trim().split("\n") : []);
@@ -135,6 +138,22 @@ const PROGRAMS = {
         await task.receive("go", "go");
         return [await task.first("one", cases), await task.first("two", cases),
             await task.first("three", { ...cases, ...times })];
+    },
+    async firstOfWork(task, did, winner) {
+        const loser = async (signal) => {
+            await once(signal, "abort");
+            did("stopped");
+            await task.step("never", () => did("never"));
+        };
+        const children = { group: task.group, children: ['{"function":"twice","args":[1]}'],
+            attempts: 2, backoff: "1ms" };
+        const won = await task.first("race", {
+            step: { step: { step: () => "work" }, loser: { step: loser }, yes: { message: "ok" } },
+            children: { children, late: { delay: "1d" } },
+            late: { children: { ...children, delay: "30d" }, late: { delay: "10ms" } },
+        }[winner]);
+        await crash(task, did);
+        return [won, await task.receive("rest", "ok")];
     },
     async dates(task) {
         await task.sleep("past", new Date(-1));

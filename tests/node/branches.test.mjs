@@ -11,7 +11,7 @@ import { format } from "node:util";
 
 import { folder, scenario, startBroker, startNode, stint, stop, until } from "./scene.mjs";
 import { createApp, effects } from "./branches.mjs";
-import { NONE, scopes } from "../../client/node/lib/branches.mjs";
+import { scopes } from "../../client/node/lib/scopes.mjs";
 import { App, Client, Payload, current, inPlace } from "../../client/node/stint.mjs";
 
 const MODULE = new URL("./branches.mjs", import.meta.url);
@@ -32,7 +32,8 @@ function anywhere(name, run) {
         const file = `effects-${++files}`;
         const handle = await app.named(program).push(file, argument);
         const left = () => until("it has left", async () => await handle.state() === "delayed");
-        return Object.assign(handle, { left, effects: () => effects(file).join(" ") });
+        return Object.assign(handle, { left, effects: () => effects(file).join(" "),
+            isInPlace: app.group === "in-place", child: () => app.handle(handle.task + 1) });
     };
     for (const app of apps)
         scenario(`${app.group}: ${name}`, async () => {
@@ -166,6 +167,19 @@ anywhere("first consumes only the message of its winner", async (push) => {
         [{ name: "no", value: "no\n!" }, { name: "yes", value: "yes\n!" }, { name: "soon" }]);
 });
 
+anywhere("first takes steps and children, and stops the losers", async (push) => {
+    for (const won of [{ name: "step", value: "work" }, { name: "children", value: ["[1,1]"] },
+        { name: "late" }]) {
+        const task = await push("firstOfWork", won.name);
+        if (task.isInPlace) await task.wait().catch(() => {}); //  Lets the time pass
+        await until("the race is over", () => task.effects().includes("crash crash"));
+        if (won.name === "late") await assert.rejects(task.child().wait(), /cancelled/);
+        await task.send("ok", "kept");
+        assert.deepEqual(await task.wait(), [won, "kept"]);
+        assert.equal(task.effects(), `${won.name === "step" ? "stopped " : ""}crash crash`);
+    }
+});
+
 anywhere("waits take dates and zones", async (push) => {
     assert.equal(await (await push("dates")).wait(), "late");
 });
@@ -214,15 +228,15 @@ scenario("a person can choose the winner of first", async () => {
 //  that waits, and one for endless work outside steps.
 async function isAlone(handler) {
     const [app, place] = [new App("alone"), inPlace()];
-    let others;
+    let alone;
     const work = () => once(current().signal, "abort");
     await app.function("run", () => {
         const [{ branches }, task] = [scopes.getStore(), current()];
         let count = 0;
-        task.signal.addEventListener("abort", () => (others = branches.others));
+        task.signal.addEventListener("abort", () => (alone = branches.isAlone));
         return handler(() => task.receive(`wait${count++}`, "never"), work, task);
     }).push().finally(place.close);
-    return others === NONE;
+    return alone;
 }
 
 scenario("a handler gets no grace if it awaits only waits", async () => {
@@ -241,6 +255,7 @@ scenario("a handler gets no grace if it awaits only waits", async () => {
         async (wait) => [await readFile(MODULE), wait()][1],
         async (wait) => [await Promise.all([nap(1).then(String), inner(nap)]), await wait()],
         (wait, _, task) => task.step("outer", async () => await wait()),
+        async (wait, _, task) => await task.first("a", { b: { step: wait }, c: { message: "c" } }),
     ]) assert.ok(await isAlone(handler), String(handler));
 });
 
@@ -340,6 +355,7 @@ scenario("wrong options say what to do", async () => {
         [/must be a cron expression/, "sleep", {}],
         [/1 to 16 cases/, "first", {}],
         [/"yes" must be one of/, "first", { yes: "approve" }],
+        [/"yes" must be { step/, "first", { yes: { step: Promise.resolve() } }],
         [/"yes" must be one of/, "first", { yes: { message: "a", delay: "1s" } }],
         [/of the group function, not of b/, "children", "b", [apps[0].named("bytes").prepare()]],
     ]) await assert.rejects(new Payload()[method]("a", ...rest), pattern);
@@ -357,18 +373,44 @@ scenario("a test can give a failure and a winner", async () => {
     assert.equal((await task.first("other", cases)).name, "soon");
 });
 
-scenario("a parent gets no long grace while its children need a slot", async () => {
-    startNode(`await serve("parent", async (task, signal) => {
-        const pause = task.sleep("pause", 200);
-        task.children("kids", "nobody", ["x"]);
-        await pause;
-        signal.addEventListener("abort", () => clearTimeout(globalThis.timer));
-        await task.checkpoint("woken", 1);
-        await new Promise((resolve) => (globalThis.timer = setTimeout(resolve, 9000)));
+scenario("the winner of a native race goes on beside its loser", async () => {
+    const worker = startNode(`await serve("winner", async (task) => {
+        await Promise.race([task.children("kids", "nobody", ["x"]), task.sleep("pause", 1)]);
+        await new Promise((resolve) => setTimeout(resolve, 700));
+        return "on";
     });`);
-    const task = await client.push("parent", "x");
-    const state = async () => (await client.show(task)).state;
-    await until("it has left", async () => JSON.stringify(await client.steps(task)).includes("woken") &&
-        await state() !== "running");
-    assert.equal(await state(), "delayed");
+    assert.equal(String(await client.wait(await client.push("winner", "x"))), "on");
+    await stop(worker);
+});
+
+scenario("a wait does not hang in a runtime that lacks hooks or scopes", async () => {
+    const start = (group, code) => startNode(`${code}; await import("${MODULE}");
+        await serve("${group}", (task) => task.sleep("day", "1d"));`);
+    const workers = [
+        start("hooks", `(await import("node:v8")).default.promiseHooks = undefined`),
+        start("scopes", `(await import("node:async_hooks")).AsyncLocalStorage.prototype.getStore =
+            () => undefined`)];
+    const task = await client.push("hooks", "");
+    await assert.rejects(client.wait(await client.push("scopes", "", { attempts: 1 })),
+        /this runtime loses an AsyncLocalStorage/);
+    await until("it has left", async () => (await client.show(task)).state === "delayed");
+    await Promise.all(workers.map(stop));
+});
+
+scenario("the locks of a handler end when it leaves its worker", async () => {
+    const worker = startNode(`await import("${MODULE}");
+    const client = new Client();
+    await serve("locks", async (task) => {
+        await client.lock("object");
+        client.lock("taken", () => console.log("never"));
+        await client.lock("callback", () => task.sleep("day", "1d"));
+    });`);
+    await client.lock("taken", async () => {
+        const task = await client.push("locks", "");
+        await until("it has left", async () => (await client.show(task)).state === "delayed");
+    });
+    for (const name of ["object", "callback"]) await client.lock(name, () => {}, { wait: false });
+    await client.lock("taken", () => {});
+    await stop(worker);
+    assert.doesNotMatch(worker.text, /never/);
 });

@@ -126,6 +126,29 @@ scenario("a clean-up begins when the function of the cancelled task has ended", 
     await stop(worker);
 });
 
+scenario("a draining worker hands its task over between two steps", async () => {
+    const code = `${RUN} const pages = (task) => Promise.all(["a", "b"].map(async (branch) => {
+        for (let page = 0; task.attempt === 1 || page < 2; page++)
+            await task.step(branch + page, async () => {
+                await sleep(branch === "a" ? 10 : 70);
+                await task.step("inner-" + branch + page, () => run(task.group + branch + page));
+            }, { atMostOnce: true });
+    })).then(() => "done");`;
+    writeFileSync("pages.mjs", `${code} export default pages;`);
+    for (const [group, handler] of [["here", "pages"], ["apart", `new URL("file://${folder}/pages.mjs")`]]) {
+        const start = () => startNode(`${code} await serve("${group}", ${handler}, { name: "${group}" });`);
+        const [old, task] = [start(), await client.push(group, "", { attempts: 1 })];
+        await until("steps run", () => runs(`${group}b0`));
+        if (group === "here") await stint("worker", "drain", group);
+        else old.kill();
+        assert.equal(await old.ended, 0);
+        const next = start();
+        assert.equal(String(await client.wait(task)), "done");
+        assert.deepEqual(["a0", "a1", "b0", "b1"].map((page) => runs(group + page)), [1, 1, 1, 1]);
+        await stop(next);
+    }
+});
+
 scenario("a message finds its task by the unique key", async () => {
     const worker = startNode(`await serve("ask", (task) => task.receive("boss", "approval"));`);
     const task = await client.push("ask", "", { unique: "order/4711" });

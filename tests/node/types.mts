@@ -27,6 +27,13 @@ const answers = ["no", "yes"];
 const isNew: boolean = await client.send(task, "approval", answers[1], { unique: "a", timeout: "5s" });
 await serve("order", async (task) => {
     const { length }: string = await task.step("charge", async () => String(task));
+    const row = await task.step("load", async () => ({ ends: new Date(), tags: ["a"] }));
+    const texts: string[] = [row.ends, ...row.tags];
+    // @ts-expect-error: a Date is recorded as text
+    row.ends.getTime();
+    const bytes: Buffer = await task.step("bytes", () => new Uint8Array(1));
+    await task.first("race", { get: { step: (signal) => signal.aborted },
+        all: { children: texts, group: "resize", attempts: 2 } });
     await task.checkpoint("line", length);
     const line: number = await task.checkpoint("line") ?? 0;
     const sizes: string[] = await task.children("sizes", "resize", ["a", "b"], { default: "0", attempts: 3 });

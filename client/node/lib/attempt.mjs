@@ -6,36 +6,37 @@
 //  one: the next attempt then has their results, and does not run them again.
 
 /* global AggregateError */
-import { Branches, NONE, SOME, scopes } from "./branches.mjs";
+import { Branches } from "./branches.mjs";
 import { Later, blame } from "./errors.mjs";
 import { checkName } from "./names.mjs";
 import { random } from "./producers.mjs";
+import { needScopes, never, runHandler, scopes } from "./scopes.mjs";
 import { monotonic } from "./timers.mjs";
 import { Turns } from "./turns.mjs";
 
-const GRACE = 500; //  Milliseconds in which another branch can begin a step
-const GRACE_AFTER_RACE = 10_000; //  The same if the open waits may have lost a race
+const GRACE = 10_000; //  Milliseconds in which another branch can begin a step
 const REPEATS_MOST = 200; //  Names in the reason of a deferral; the next one has the others
 
 let uses = random(); //  `w` of the last step. It stays odd, and therefore never becomes 0
-
-const never = () => new Promise(() => {});
 
 //  Returns the scopes of the steps around a step, from the inside out.
 export function around({ scope }) {
     return scope?.step ? [scope, ...around(scope.step)] : [];
 }
 
-const isOrphan = (step) => around(step).some(({ ended }) => ended);
+//  Returns whether a step is inside a try that has failed, or a race that is over.
+export const isOrphan = (step) => around(step).some(({ ended }) => ended);
 
 export class Attempt {
     turns = new Turns(() => this.#rest());
+    releases = new Set(); //  See onCutOff
     #stop; //  Has the signal of the handler
     #suspend;
     #suspending; //  The promise of its call
-    #unsure;
+    #grace;
+    #isDraining;
     #deadline; //  Of the grace, well before the time limit of the task
-    #scope = { attempt: this, branches: Branches.create() }; //  Of the handler
+    #scope = { attempt: this }; //  Of the handler
     #begun = new Set(); //  Steps that can still end
     #spare = new Map(); //  By name: `w` of the inner steps of failed tries
     #blamed = new Map(); //  By error: the name of the step that has thrown it
@@ -43,15 +44,15 @@ export class Attempt {
     #drains = new Map(); //  By scope: called when none of its steps runs
     #failure; //  The first error that the handler cannot catch
     #doubt; //  The same of an at-most-once step
+    #handover; //  The reason with which a draining worker ends the attempt
+    #hasOrphans = false; //  Whether a part of a step was cut off
     #over = false; //  Whether steps neither begin nor return, unless they are a part of another one
     #end; //  Ends the attempt without the handler. Missing if a test has called the handler
-    #active = 0; //  When a step has last run
-    #grace = GRACE;
+    #active = 0; //  When a step has last begun or ended; 0 before the first one
 
-    //  `suspend` tells the broker which steps wait. `unsure` limits the grace of a handler that is
-    //  not known to have other work. Both durations are milliseconds.
-    constructor(suspend, { timeLimit, unsure = Infinity }) {
-        [this.#suspend, this.#unsure] = [suspend, unsure];
+    //  `suspend` tells the broker which steps wait. Both durations are milliseconds.
+    constructor(suspend, { timeLimit, grace = GRACE, isDraining }) {
+        [this.#suspend, this.#grace, this.#isDraining] = [suspend, grace, isDraining];
         this.#deadline = timeLimit ? monotonic() + 0.75 * timeLimit : Infinity;
     }
 
@@ -63,6 +64,8 @@ export class Attempt {
     async run(handler, stop) {
         let left = false;
         this.#stop = stop;
+        Branches.noteAttempt();
+        this.#scope.branches = Branches.create();
         let end = await new Promise((resolve) => {
             this.#end = (error) => {
                 left = true;
@@ -71,32 +74,38 @@ export class Attempt {
             const call = async () => {
                 resolve({ result: await handler(), ...this.#failure });
             };
-            const start = () => call().catch((error) => resolve({ error }));
-            if (this.#scope.branches) scopes.run(this.#scope, start);
-            else start();
+            runHandler(this.#scope, () => call().catch((error) => resolve({ error })));
         });
         const failure = this.#failure;
         this.#over = true;
         if (this.#suspending) await this.#suspending.catch((error) => (end = { error }));
         if (this.#begun.size && (await this.#drain(this.#scope)).length) left = true;
-        if (left) stop.abort(new Error("the attempt has ended"));
         this.#scope.branches = undefined;
-        end = this.#doubt ?? end;
+        if (left || this.#handover || this.#hasOrphans) await this.#release();
+        end = this.#doubt ?? (this.#handover && !failure ? { error: this.#handover } : end);
         if (!("error" in end)) return end.result;
         if (end.error instanceof Later)
             throw blame(end.error, this.findCauses(end.error).slice(0, REPEATS_MOST).join(" "));
         throw blame(end.error, this.#blamed.get((this.#doubt ?? failure ?? end).error));
     }
 
+    //  Stands in for the `finally` blocks of branches that never go on.
+    #release() {
+        const releases = [...this.releases];
+        this.#stop.abort(new Error("the attempt has ended"));
+        return Promise.allSettled(releases.map(async (release) => release()));
+    }
+
     //  Returns what `work` returns for a new step.
-    begin(name, work) {
+    begin(name, work, isCheckpoint = false) {
+        needScopes();
         const found = scopes.getStore();
         const scope = found?.attempt === this ? found : undefined;
         let settle;
         const result = new Promise((...both) => (settle = both));
         scope?.branches?.markStep(result);
         scopes.run(undefined, () => {
-            this.#perform({ n: name, scope }, work).then(...settle);
+            this.#perform({ n: name, scope, isCheckpoint }, work).then(...settle);
             result.catch(() => {}); //  The handler need not await a step
         });
         return result;
@@ -104,6 +113,8 @@ export class Attempt {
 
     async #perform(step, work) {
         if (this.#isOver(step)) return this.#cutOff(step);
+        if (this.#handsOver(step)) return this.discard(step);
+        this.#active = monotonic();
         step.w = this.#spare.get(step.n) ?? BigInt.asUintN(64, (uses += 2n));
         this.#spare.delete(step.n);
         for (const { inner } of around(step)) inner.push(step);
@@ -121,12 +132,20 @@ export class Attempt {
         }
     }
 
+    //  Returns whether a step is left to the next worker. The running ones finish, with their parts.
+    #handsOver({ scope, isCheckpoint }) {
+        if (this.#begun.has(scope?.step)) return false;
+        if (this.#active && !isCheckpoint && this.#isDraining?.())
+            this.#handover ??= new Later("its worker drains", { delay: 1 });
+        return Boolean(this.#handover);
+    }
+
     //  An error that is not recorded fails the attempt, even if the handler catches it: the next
     //  attempt could decide otherwise. The function of another step can catch it, because what that
     //  returns is recorded.
     #fail(step, error) {
         this.blame(step, error);
-        if (step.isRecorded || this.#begun.has(step.scope?.step)) return;
+        if (step.isRecorded || this.#begun.has(step.scope?.step) || isOrphan(step)) return;
         this.#failure ??= { error };
         this.#over = true;
     }
@@ -160,9 +179,10 @@ export class Attempt {
         throw error;
     }
 
-    //  Calls the function of a step.
-    async call(step, work) {
-        const scope = (step.try = { attempt: this, step, inner: [], branches: Branches.create() });
+    //  Calls the function of a step. That of a race has no other branches than its inner steps.
+    async call(step, work, isRace = false) {
+        const branches = isRace ? undefined : Branches.create();
+        const scope = (step.try = { attempt: this, step, inner: [], branches, isRace });
         try {
             return await new Promise((...settle) =>
                 scopes.run(scope, () => Promise.resolve(work()).then(...settle)));
@@ -179,9 +199,15 @@ export class Attempt {
         return waiting;
     }
 
-    //  Notes that a wait was opened, or has ended.
-    noteWait(ended) {
-        this.#grace = ended ? GRACE_AFTER_RACE : GRACE;
+    //  Cuts the inner steps of a race off, and returns their open waits. Running functions go on.
+    endRace({ try: scope }) {
+        scope.ended = true;
+        return this.#drain(scope);
+    }
+
+    //  Notes that a wait was opened.
+    noteWait() {
+        Branches.noteWait();
         this.#active = monotonic();
     }
 
@@ -205,7 +231,12 @@ export class Attempt {
     }
 
     #cutOff(step) {
-        return isOrphan(step) ? never() : this.leave(step);
+        if (!isOrphan(step)) return this.leave(step);
+        const outer = around(step);
+        this.#hasOrphans = true;
+        for (const scope of outer.slice(0, outer.findLastIndex(({ ended }) => ended)))
+            this.#forget(scope.step); //  Its function never returns
+        return never();
     }
 
     #forget(step) {
@@ -223,11 +254,13 @@ export class Attempt {
     //  Acts on steps that only wait. Returns when it must be called again.
     #rest() {
         const { waiting } = this.turns;
-        if (!waiting.length && !this.#drains.size) return Infinity;
+        if (!waiting.length && !this.#drains.size && !this.#handover) return Infinity;
         const outer = waiting.flatMap(around).filter(({ returned }) => !returned);
         const blocked = new Set([...waiting, ...outer.map(({ step }) => step)]);
         for (const [scope, resolve] of this.#drains) {
-            const steps = scope.inner?.filter((step) => this.#begun.has(step)) ?? [...this.#begun];
+            const counts = (step) =>
+                this.#begun.has(step) && (!scope.isRace || step.isWait || blocked.has(step));
+            const steps = (scope.inner ?? [...this.#begun]).filter(counts);
             if (!steps.every((step) => blocked.has(step))) continue;
             for (const step of steps) this.#forget(step);
             this.#drains.delete(scope);
@@ -235,21 +268,15 @@ export class Attempt {
             this.turns.plan();
             return Infinity;
         }
-        if (!waiting.length || [...this.#begun].some((step) => !blocked.has(step))) return Infinity;
-        const due = this.#over ? 0 : this.#endOfGrace([this.#scope, ...new Set(outer)]);
-        if (monotonic() < due) return due;
+        if ([...this.#begun].some((step) => !blocked.has(step))) return Infinity;
+        if (this.#handover) this.#over = true;
+        else if (!waiting.length) return Infinity;
+        const due = Math.min(this.#active + this.#grace, this.#deadline);
+        const stays = !this.#over && monotonic() < due && !this.signal.aborted;
+        const isAlone = ({ isRace, branches }) => isRace || branches?.isAlone;
+        if (stays && ![this.#scope, ...new Set(outer)].every(isAlone)) return due;
         this.#leaveFor(waiting);
         return Infinity;
-    }
-
-    #endOfGrace(functions) {
-        const others = Math.max(...functions.map(({ branches }) => branches?.others ?? SOME));
-        Branches.enable();
-        if (others === NONE || this.signal.aborted) return 0;
-        //  Children may need this slot, and their end wakes the task
-        const most = this.turns.waiting.some((step) => step.g) ? GRACE : this.#grace;
-        const grace = others === SOME ? most : Math.min(most, this.#unsure);
-        return Math.min(this.#active + grace, this.#deadline);
     }
 
     //  The worker must not report the end of the attempt before the broker knows the waits.

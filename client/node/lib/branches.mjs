@@ -1,31 +1,30 @@
 //  branches: finds out whether a function with steps awaits anything else
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  A handler that awaits only its waits can leave its worker at once. Node cannot list what a
-//  function awaits, but it reports each new promise. `await` and `then` create a *link*, a promise
-//  with a parent. The other promises are told apart by the first link that follows them:
+//  A handler that awaits only its waits can leave its worker at once, instead of after the grace.
+//  Node cannot list what a function awaits, so this module, and no other, uses V8's promise hooks.
+//  Where they are missing, every handler gets the grace.
+//
+//  `await` and `then` create a *link*, a promise with a parent. The other promises are told apart
+//  by the first link that follows them:
 //
 //    - That of an async function is older than the promise that the function awaits.
 //    - A *join*, such as that of Promise.all, is newer than the promises that it awaits.
 //    - All others stand for work outside steps, such as a timer or a query.
 //
 //  The link of an `await` *feeds* the promise of its function. When the link runs, the function
-//  must return or create the next one; otherwise the promise was not that of a function. In case of
-//  doubt the answer is MAYBE, which costs only the grace.
+//  must return or create the next one; otherwise the promise was not that of a function.
 
-import { AsyncLocalStorage } from "node:async_hooks";
 import v8 from "node:v8";
 
-//  Whether a function has a branch that can continue without a step or a wait
-export const [NONE, MAYBE, SOME] = [0, 1, 2];
-
-//  The running handler, or try of a step, with its `branches` (attempt.mjs)
-export const scopes = new AsyncLocalStorage();
+import { scopes } from "./scopes.mjs";
 
 const EVENTS_MOST = 4096; //  That are kept before they are applied
+const TRIAL = 100; //  Attempts after which a process without a wait removes the hooks
 
 const nodes = new WeakMap(); //  What is known about each promise
-let hooked = false;
+let hooks; //  The function that removes them, while they are installed
+let trial = TRIAL;
 
 export class Branches {
     #events = []; //  They are applied late, because later ones tell what a promise is
@@ -33,35 +32,48 @@ export class Branches {
     #fresh = []; //  Nodes that are neither links nor classified, the newest last
     #join; //  The join that is creating its links
     #serial = 0;
+    #hooks = hooks; //  That have seen all promises of the function
 
-    //  Hooks slow all promises down, so a process gets them only when a task has waited.
-    static enable() {
+    //  Hooks slow all promises down, so a process keeps them only if its tasks wait.
+    static noteAttempt() {
+        if (trial === TRIAL) Branches.#install();
+        if (trial-- === 0) hooks = void hooks?.();
+    }
+
+    static noteWait() {
+        trial = Infinity;
+        Branches.#install();
+    }
+
+    static #install() {
         const ofNode = (hear) => (promise) => nodes.has(promise) && hear(nodes.get(promise));
-        hooked ||= Boolean(v8.promiseHooks.createHook({
-            init: (promise, parent) => scopes.getStore()?.branches?.#onInit(promise, parent),
-            before: ofNode((node) => node.owner.#onRun(node)),
-            settled: ofNode((node) => node.owner.#onSettled(node)),
-        }));
+        try {
+            hooks ??= v8.promiseHooks.createHook({
+                init: (promise, parent) => scopes.getStore()?.branches?.#onInit(promise, parent),
+                before: ofNode((node) => node.owner.#onRun(node)),
+                settled: ofNode((node) => node.owner.#onSettled(node)),
+            });
+        } catch { //  As in Bun
+        }
     }
 
     static create() {
-        return hooked ? new Branches() : undefined;
+        return hooks && new Branches();
     }
 
     //  Notes that a promise is that of a step or a wait.
     markStep(promise) {
-        nodes.get(promise).isStep = true;
+        if (nodes.has(promise)) nodes.get(promise).isStep = true;
     }
 
-    //  Returns NONE, MAYBE or SOME.
-    get others() {
+    //  Whether the function awaits a step, and nothing else is pending. False in case of doubt.
+    get isAlone() {
         this.#apply();
         const all = [...this.#pending];
-        const works = (node) => !node.adopts && (node.isWork || this.#fresh.includes(node));
-        const mayFork = (node) => node.floats || (node.mayFork && !node.adopts);
+        const isOther = (node) => node.floats ||
+            (!node.adopts && (node.isWork || node.mayFork || this.#fresh.includes(node)));
         const blocks = ({ ofStep, join }) => ofStep && (!join || this.#pending.has(join));
-        if (all.some(works)) return SOME;
-        return all.some(blocks) && !all.some(mayFork) ? NONE : MAYBE;
+        return this.#hooks === hooks && all.some(blocks) && !all.some(isOther);
     }
 
     #onInit(promise, parent) {

@@ -22,6 +22,7 @@ import {
     CANCEL, COLLECT, DROP, LIST_MOST, LOCK, QUERY, RETRY, RETRYING, STATES, USUAL,
 } from "./protocol.mjs";
 import { Requests } from "./requests.mjs";
+import { onCutOff } from "./scopes.mjs";
 import { readLimit, readTerms, toSpan, within } from "./terms.mjs";
 import { toMessage } from "./values.mjs";
 import { createAndSend, give, readSteps, send } from "./workflows.mjs";
@@ -395,7 +396,7 @@ export class Client {
         if (typeof work !== "function") return this.#take(name, work);
         const lock = await this.#take(name, options);
         try {
-            const result = await this.#requests.hold(this.#locks.run(lock, work));
+            const result = await this.#requests.hold(this.#locks.run(lock, work), onCutOff);
             lock.signal.throwIfAborted();
             return result;
         } finally {

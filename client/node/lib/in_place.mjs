@@ -25,7 +25,7 @@ import { toMessage } from "./values.mjs";
 import { judge } from "./worker/ends.mjs";
 
 const JUMPS_MOST = 10_000; //  Of the time in one wait, after which a task counts as endless
-const GRACE = 20; //  Milliseconds for a function that seems to await only steps
+const GRACE = 1000; //  Milliseconds; that of a worker would slow tests down
 const PAUSE = 1; //  Milliseconds between two looks at a task that another call runs
 
 export const WORKS = Symbol("works"); //  The property of an app that has its functions
@@ -104,6 +104,10 @@ class Ledger extends Rehearsal {
         this.#waits.delete(name);
     }
 
+    cancelChildren(name) {
+        this.#place.cancelAll(this.#task.children.get(name)?.tasks ?? [], "it has lost a race");
+    }
+
     suspend(names) {
         for (const name of this.#waits.keys()) if (!names.includes(name)) this.abandon(name);
         this.#task.until.push(() => {
@@ -142,7 +146,7 @@ class Place {
 
     constructor(apps) {
         this.apps = new Set(apps);
-        Branches.enable();
+        Branches.noteWait();
     }
 
     get now() {
@@ -271,9 +275,12 @@ class Place {
         task.state = state;
         this.#open.delete(task);
         if (state === "cancelled") task.stop?.abort(new Error("the task was cancelled"));
-        for (const child of [...task.children.values()].flatMap(({ tasks }) => tasks))
-            if (!child.end) this.#end(child, "cancelled", "its parent has ended");
+        for (const { tasks } of task.children.values()) this.cancelAll(tasks, "its parent has ended");
         for (const tell of task.tells) tell(number, task.end);
+    }
+
+    cancelAll(tasks, reason) {
+        for (const task of tasks) if (!task.end) this.#end(task, "cancelled", reason);
     }
 
     //  Runs all tasks that can run. Those that a function pushes run after it.

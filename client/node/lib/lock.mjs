@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { Refused, unpackError } from "./errors.mjs";
 import { findInside, runInside } from "./inside.mjs";
 import { warn } from "./options.mjs";
+import { needScopes, never, onCutOff } from "./scopes.mjs";
 import { onAbort } from "./signals.mjs";
 import { startThread } from "./thread.mjs";
 import { clearTimeout, idle, monotonic, setTimeout } from "./timers.mjs";
@@ -47,7 +48,7 @@ export class Locks {
     #thread;
     #numbers = 1;
     #calls = new Map(); //  Calls without an answer, by number: resolve and reject
-    #held = new Map(); //  By number: the name and token of a lock, and how to abort its signal
+    #held = new Map(); //  By number: the name and token of a lock, its `stop` and its `unbind`
     #expect;
     #show;
     #closed = false;
@@ -55,6 +56,7 @@ export class Locks {
     //  `timeout` is that of the client. The function `expect` keeps the program running until an
     //  answer has arrived, and `show` asks the broker for a lock.
     constructor(settings, timeout, expect, show) {
+        needScopes();
         this.#patience = Math.min(timeout, RELEASING);
         [this.#settings, this.#expect, this.#show] = [settings, expect, show];
     }
@@ -123,14 +125,22 @@ export class Locks {
         if (this.#closed) throw new Refused("the client is closed");
         const id = this.#numbers++;
         const shared = new Int32Array(new SharedArrayBuffer(4));
-        const forget = onAbort(signal, () => this.#thread.postMessage({ id, cancel: true }));
-        const watch = this.#watch(name);
+        const cancel = () => this.#thread?.postMessage({ id, cancel: true });
+        const [forget, watch, stop] = [onAbort(signal, cancel), this.#watch(name), new AbortController()];
+        const revoke = () => {
+            Atomics.store(shared, 0, 1);
+            stop.abort(new Error("the attempt that has taken the lock has ended"));
+            return this.#held.has(id) ? this.release(id) : cancel();
+        };
+        const unbind = onCutOff(revoke);
         try {
             const token = await this.#call(id, { take: { name, lost: shared, ...options } });
-            const stop = new AbortController();
-            this.#held.set(id, { name, token, stop });
+            this.#held.set(id, { name, token, stop, unbind });
+            if (stop.signal.aborted) return this.release(id).then(never, never);
             return new Lock(this, id, shared, { name, token, signal: stop.signal });
         } catch (error) {
+            unbind();
+            if (stop.signal.aborted) return never();
             throw signal?.aborted ? signal.reason : error;
         } finally {
             clearTimeout(watch);
@@ -140,8 +150,9 @@ export class Locks {
 
     //  A lock that is lost already is released, too, which ends its delay.
     async release(id) {
-        const { stop } = this.#held.get(id) ?? {};
+        const { stop, unbind } = this.#held.get(id) ?? {};
         if (!this.#held.delete(id)) return;
+        unbind();
         await this.#call(id, { release: { timeout: this.#patience } }).catch((error) => {
             if (!stop.signal.aborted && error.code !== "stale") throw error;
         });

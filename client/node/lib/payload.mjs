@@ -67,8 +67,8 @@ Payload.prototype.constructor = Buffer; //  Of slices
 
 //  Calls a handler for a task, and returns its result. `stop` has the signal of the handler.
 //  `findCause` returns the error with which the attempt has ended before its handler, if it has.
-export function handle(handler, body, known, { recorder, stop, progress, findCause }) {
-    const steps = new Steps(recorder, known);
+export function handle(handler, body, known, { recorder, stop, progress, findCause, isDraining }) {
+    const steps = new Steps(recorder, known, isDraining);
     const payload = new Payload(body, known, { steps, stop, progress });
     //  The functions of an app take the signal from the payload, if they need one
     const work = () => (handler[SERVING] ? handler(payload) : handler(payload, stop.signal, progress));

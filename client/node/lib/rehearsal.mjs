@@ -35,7 +35,8 @@ export class Rehearsal {
         }
         if (o === "watch" && !g && !Object.hasOwn(this.#values, n)) this.watch(n, f, body);
         else this.settle();
-        if (o === "close" || o === "write") this.#record(n, fromRecord(body));
+        if (o === "close" && f.first) this.#recordWinner(n, body);
+        else if (o === "close" || o === "write") this.#record(n, fromRecord(body));
         else if (o === "fail") this.#fail(n, f, body);
         else if (o === "abandon") this.abandon(n);
         else if (o === "suspend") this.suspend([n, ...String(body).split(" ")].filter(Boolean));
@@ -81,6 +82,10 @@ export class Rehearsal {
 
     backOff() {}
 
+    abandon() {}
+
+    cancelChildren() {}
+
     isWaiting() {
         return false;
     }
@@ -100,10 +105,16 @@ export class Rehearsal {
         this.#find(name).number = ++this.#count;
     }
 
+    #recordWinner(name, body) {
+        const end = body.indexOf("\n");
+        this.endWait(name, String(body.subarray(0, end)), body.subarray(end + 1));
+    }
+
     #fail(name, { try: failures, delay }, failure) {
         const step = Object.assign(this.#find(name), { failures });
         if (delay === undefined) Object.assign(step, { failure, number: ++this.#count });
         else this.backOff(name, delay);
+        this.cancelChildren(name);
     }
 
     #tell(name, { first }) {

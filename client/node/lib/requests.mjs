@@ -88,13 +88,20 @@ export class Requests extends Peer {
         return new TimedOut(`${show(why)}; ${effect}`, { sent });
     }
 
-    //  Keeps the program running until the promise is settled.
-    async hold(promise) {
+    //  Keeps the program running until the promise is settled, or `onCutOff` says that it never will be.
+    async hold(promise, onCutOff) {
         if (this.#holds++ === 0) this.clock.ref();
+        let holds = true;
+        const release = () => {
+            if (holds && --this.#holds === 0) this.clock.unref();
+            holds = false;
+        };
+        const forget = onCutOff?.(release);
         try {
             return await promise;
         } finally {
-            if (--this.#holds === 0) this.clock.unref();
+            forget?.();
+            release();
         }
     }
 

@@ -72,13 +72,34 @@ export function readReceive(message, options) {
         toRecord(options.default, `the default value of the message "${message}"`)];
 }
 
-export function readFirst(cases) {
+function listCases(cases) {
     const entries = isObject(cases) && !Array.isArray(cases) ? Object.entries(cases) : [];
     if (entries.length < 1 || entries.length > CASES_MOST)
         throw new TypeError(`first needs an object with 1 to ${CASES_MOST} cases, such as ` +
             '{ yes: { message: "approve" }, late: { delay: "7d" } }');
+    return entries;
+}
+
+export function readFirst(cases) {
     const read = ([name, one]) => ({ name: checkName(name, "case"), ...readCase(name, one) });
-    return [{ first: entries.map(read) }];
+    return [{ first: listCases(cases).map(read) }];
+}
+
+//  Returns whether a case of `first` is a step or children.
+export const isWork = (one) => one?.step !== undefined || one?.children !== undefined;
+
+//  Checks the cases of a race before any has begun. Returns its messages and times, if it has any.
+export function readRace(cases) {
+    for (const [name, one] of listCases(cases)) {
+        checkName(name, "case");
+        if (!isWork(one)) readCase(name, one);
+        else if (one.step === undefined ? !one.group
+            : typeof one.step !== "function" || Object.keys(one).length > 1)
+            throw new TypeError(`the case "${name}" must be { step: () => charge (card) }, or ` +
+                '{ children: ["a.jpg"], group: "resize" } with the options of children');
+    }
+    const waits = Object.entries(cases).filter(([, one]) => !isWork(one));
+    return waits.length ? Object.fromEntries(waits) : undefined;
 }
 
 function readCase(name, options) {
@@ -86,7 +107,8 @@ function readCase(name, options) {
     if (isObject(options)) checkOptions(options, CASE);
     const { message, delay, at, zone } = isObject(options) ? options : {};
     if ([message, delay, at ?? zone].filter((one) => one !== undefined).length !== 1)
-        throw new TypeError(`${what} must be one of { message }, { delay } and { at, zone }`);
+        throw new TypeError(`${what} must be one of { message }, { delay }, { at, zone }, ` +
+            "{ step } and { children, group }");
     if (message !== undefined) return { message: checkName(message, "message") };
     return delay === undefined ? readAt(options, what) : readEnd(delay, what);
 }

@@ -4,13 +4,15 @@
 //  This file has the requests of each kind of step (common/PROTOCOL.md). attempt.mjs decides
 //  whether a step may begin or return, and turns.mjs when.
 
-import { Attempt, around } from "./attempt.mjs";
+import { Attempt, around, isOrphan } from "./attempt.mjs";
 import { Children } from "./children.mjs";
 import { Later, Refused, TimedOut, usedTwice } from "./errors.mjs";
 import { fromFailure, toFailure } from "./failures.mjs";
 import { hooks, runHooks } from "./hooks.mjs";
+import { keepsScopes, scopes } from "./scopes.mjs";
 import { onAbort } from "./signals.mjs";
-import { findBackoff, readFirst, readReceive, readSleep, readStep } from "./step_terms.mjs";
+import { findBackoff, isWork, readFirst, readRace, readReceive, readSleep, readStep }
+    from "./step_terms.mjs";
 import { head } from "./text.mjs";
 import { clearTimeout, monotonic, setTimeout } from "./timers.mjs";
 import { fromRecord, toRecord } from "./values.mjs";
@@ -22,6 +24,10 @@ const PAUSE = 60_000; //  Milliseconds until a task starts again that cannot hav
 //  Codes of errors that a person must mend, before another attempt can go on
 const LATER = ["denied", "command", "draining"];
 const TOO_OLD = "the broker is too old: upgrade it";
+const NO_SCOPES = "this runtime loses an AsyncLocalStorage at await, so a task cannot wait: use Node";
+
+const CANCELLED = '{"message":"it has lost a race","class":"CancelledError","cancelled":true}';
+const RACE = { first: [] }; //  Tells a Rehearsal that the result of a step is a winner
 
 const hasEnded = ({ state }) => state === "done" || state === "dead";
 
@@ -90,10 +96,10 @@ export class Steps {
     #unasked = new Map(); //  By name: `w` of the steps that have begun without `open`
     #sureUntil = 0;
 
-    constructor(recorder, { task, fence, timeLimit }) {
+    constructor(recorder, { task, fence, timeLimit }, isDraining) {
         this.#recorder = recorder;
         this.#known = { task, fence };
-        const limits = { timeLimit, unsure: recorder.grace };
+        const limits = { timeLimit, grace: recorder.grace, isDraining };
         this.#attempt = new Attempt((waiting) => this.#suspend(waiting), limits);
         this.#turns = this.#attempt.turns;
     }
@@ -127,7 +133,7 @@ export class Steps {
             }
             const { state, body } = await this.#ask(step, "read");
             return state === "done" ? fromRecord(body) : undefined;
-        });
+        }, true);
     }
 
     //  Returns after a time, at a Date, or at the next time of day that { at, zone } describes.
@@ -140,8 +146,9 @@ export class Steps {
         return this.#wait(name, () => readReceive(message, options), fromRecord);
     }
 
-    //  Returns the name of the case that has ended first, and the value of its message.
+    //  Returns the name of the case that has ended first, and its value.
     first(name, cases) {
+        if (Object.values(cases ?? {}).some(isWork)) return this.#race(name, cases);
         return this.#wait(name, () => readFirst(cases), (body) => readWinner(name, body, cases));
     }
 
@@ -160,6 +167,54 @@ export class Steps {
     //  Returns the results of the tasks that this one has waited for.
     inputs() {
         return this.#recorder.inputs(this.#known.task);
+    }
+
+    //  A race is a step whose result names the winner. Each function and each list of children is
+    //  an inner step NAME.CASE, and the messages and times share the wait NAME._.
+    #race(name, cases) {
+        let won;
+        const start = (one, signal) => {
+            const { step, children, group, ...options } = cases[one];
+            return step ? this.step(`${name}.${one}`, () => step(signal))
+                : this.children(`${name}.${one}`, group, children, options);
+        };
+        const result = this.#attempt.begin(name, async (step) => {
+            const waits = readRace(cases);
+            let answer = await this.#poll(step, "open", RACE);
+            if (!hasEnded(answer)) {
+                let body;
+                [won, body] = await this.#decide(step, cases, waits, start);
+                answer = await this.#close(step, body, RACE);
+            }
+            return readWinner(name, await this.#deliver(step, answer), cases);
+        }).then(async (winner) => (isWork(cases[winner.name])
+            ? won ?? { name: winner.name, value: await start(winner.name, this.#attempt.signal) }
+            : winner));
+        scopes.run(undefined, () => result.catch(() => {})); //  The handler need not await it
+        return result;
+    }
+
+    //  Runs the cases of a race, and stops the losers. Returns the winner, and its record.
+    async #decide(step, cases, waits, start) {
+        const [attempt, stop, n] = [this.#attempt, new AbortController(), `${step.n}._`];
+        const forget = onAbort(attempt.signal, () => stop.abort(attempt.signal.reason));
+        const run = () => Promise.race([
+            ...Object.keys(cases).filter((name) => isWork(cases[name])).map(async (name) =>
+                ({ name, value: await start(name, stop.signal) })),
+            ...(waits ? [this.first(n, waits)] : [])]);
+        const [{ value: won, reason }] = await Promise.allSettled([attempt.call(step, run, true)]);
+        const open = attempt.endRace(step);
+        forget();
+        stop.abort(new Error("the race is over"));
+        for (const loser of (await open).filter((one) => one.n !== n))
+            if (won && loser.g) await this.#ask(loser, "fail", { try: 1 }, Buffer.from(CANCELLED));
+            else await this.#ask(loser, "abandon");
+        const wait = step.try.inner.find((one) => one.n === n);
+        const { state, body } = wait ? await this.#ask(wait, "abandon", RACE) : {};
+        if (!won) throw reason;
+        //  A message that was consumed meanwhile wins, because it would be lost otherwise
+        const last = state === "done" && readWinner(n, body, waits);
+        return last && waits[last.name].message ? [last, body] : [won, Buffer.from(`${won.name}\n`)];
     }
 
     //  A plain step with a new name need not ask whether to run if the attempt was valid a moment
@@ -189,7 +244,8 @@ export class Steps {
             const defers = error instanceof Later; //  The function says that it has done nothing
             if (step.once && !defers) return attempt.doubt(step, doubt(this.#known, step, error));
             if (step.once) await this.#ask(step, "undo");
-            if (!step.attempts || ran || defers || attempt.signal?.aborted) throw error;
+            if (!step.attempts || ran || defers || attempt.signal?.aborted || isOrphan(step))
+                throw error;
             return this.#fail(step, error, number);
         }
         return this.#close(step, body);
@@ -203,8 +259,8 @@ export class Steps {
         return this.#ask(step, "fail", { try: number, delay }, failure);
     }
 
-    async #close(step, body) {
-        const answer = await this.#ask(step, "close", {}, body);
+    async #close(step, body, options) {
+        const answer = await this.#ask(step, "close", options, body);
         return answer.state === "dead" ? answer : { ...answer, state: "done", body };
     }
 
@@ -238,23 +294,26 @@ export class Steps {
         await this.#turns.hold(children.push(answer));
         answer = await this.#poll(step, "watch");
         if (hasEnded(answer)) return answer;
-        return this.#close(step, await this.#turns.hold(children.collect()));
+        return this.#close(step, await this.#turns.hold(children.collect()).catch(async (error) => {
+            await this.#turns.take(answer.number); //  The children may have lost a race
+            if (isOrphan(step)) return this.#attempt.discard(step);
+            throw error;
+        }));
     }
 
     //  Repeats a request until the step does not wait any more.
     async #poll(step, o, options, body) {
         for (let polls = 0; ; polls++) {
             const answer = await this.#ask(step, o, options, body);
-            if (answer.state !== "delayed") {
-                if (polls) this.#attempt.noteWait(true);
-                return answer;
-            }
+            if (answer.state !== "delayed") return answer;
             if (step.isWait && isInOnce(step)) {
                 await this.#ask(step, "abandon");
                 forbidInOnce(step);
             }
             if (answer.isOld) return this.#attempt.leave(step, new Later(`it waits: ${step.n}`));
-            if (polls === 0) this.#attempt.noteWait(false);
+            if (polls === 0 && !await keepsScopes())
+                return this.#attempt.leave(step, new Error(NO_SCOPES));
+            if (polls === 0) this.#attempt.noteWait();
             await this.#turns.pause(step, answer, !step.isWait);
         }
     }
@@ -264,7 +323,6 @@ export class Steps {
         const { error, after, cancelled, steps } = state === "dead" ? fromFailure(body) : {};
         if (cancelled) return this.#attempt.discard(step);
         await this.#turns.take(number, after);
-        if (step.isWait) this.#attempt.noteWait(true);
         if (!error) return body;
         this.#attempt.noteRecorded(step, error, steps);
         throw error;

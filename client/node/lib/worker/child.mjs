@@ -103,6 +103,11 @@ export class Child {
         return this.#ask({ body: attempt.body, known: attempt.known }, { attempt, progress });
     }
 
+    //  Has the process hand its tasks over between two steps.
+    drain() {
+        this.#send({ drain: true });
+    }
+
     //  Runs the hooks for the attempt that another process has lost.
     async report({ body, known, cause }) {
         await this.#ask({ body, known, cause: packError(cause) }).catch(() => {});

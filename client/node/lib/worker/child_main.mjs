@@ -27,6 +27,7 @@ const url = process.argv[2];
 const { app, measures, isGuarded, hasHooks, ...given } = JSON.parse(process.argv[3]);
 
 let handler, recorder;
+let drains = false; //  Whether the worker does
 let life; //  Promise of the function that tears down, from the beginning of the set-up
 let current; //  The attempt: its `stop`, and the `cause` with which the worker has ended it
 
@@ -70,7 +71,8 @@ async function run({ body, known, cause }) {
     const progress = (done, text) => {
         if (current === attempt && !attempt.cause) send({ progress: readProgress(done, text) });
     };
-    const context = { recorder, stop: attempt.stop, progress, findCause: () => findCause(attempt) };
+    const context = { recorder, stop: attempt.stop, progress, findCause: () => findCause(attempt),
+        isDraining: () => drains };
     const end = {};
     try {
         const call = known.fence < 0 ? handleRows : handle;
@@ -102,6 +104,7 @@ process.on("disconnect", () => process.exit());
 process.on("message", (message) => {
     if (message.known) run(message);
     else if (message.leave) leave();
+    else if (message.drain) drains = true;
     else interrupt(message.stop);
 });
 start().then((ready) => send({ ready }), (error) => send({ ready: { error: pack(error) } }));

@@ -67,7 +67,8 @@ export class Here {
         if (++this.#begun === this.#renewal.tasks) this.queue.leave();
         attempt.begin();
         try {
-            const context = { recorder: this.#recorder, stop, progress, findCause };
+            const isDraining = () => this.queue.isDraining;
+            const context = { recorder: this.#recorder, stop, progress, findCause, isDraining };
             const run = known.fence < 0 ? handleRows : handle;
             return toBytes(await run(this.#handler, body, known, context) ?? null, "the result");
         } finally {

@@ -130,7 +130,10 @@ class Link extends Peer {
         if (command === stp.REVOKE || command === stp.STALE)
             this.#stop(fields.t.flatMap(([, fence]) => this.#calls?.revoke(fence) ?? [fence])
                 .filter((fence) => this.#revoke(fence)));
-        if (command === stp.DRAIN) this.#leave();
+        if (command === stp.DRAIN) {
+            this.#port.postMessage({ drain: true });
+            this.#leave();
+        }
         if (command === stp.ACCEPTED) this.#accept(fields.r);
         if (command === stp.ERROR && !this.#unsure.delete(fields.r))
             this.#finish({ failed: packError(new Refused(fields.m, { code: fields.e })) });

@@ -183,6 +183,8 @@ export class Processes {
             if (attempt.cause) throw attempt.cause;
             attempt.begin();
             const { fence } = attempt.known;
+            attempt.onDrain = () => slot.child?.drain();
+            if (this.queue.isDraining) attempt.onDrain();
             return await slot.child.run(attempt, (progress) => this.queue.report(fence, progress));
         } finally {
             this.#release(slot);

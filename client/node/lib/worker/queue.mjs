@@ -33,6 +33,7 @@ class Attempt extends Ticket {
     stop = new Stop(); //  Has the signal of the handler
     cause; //  The error with which it has ended, although its handler had not
     onInterrupt; //  For the runner
+    onDrain; //  Likewise
     #log;
 
     //  Takes the next task out of a message of the link.
@@ -69,6 +70,7 @@ class Attempt extends Ticket {
 }
 
 export class Queue {
+    isDraining = false; //  Whether tasks are handed over between their steps
     #settings;
     #runner;
     #log;
@@ -115,6 +117,17 @@ export class Queue {
         this.#leaving = true;
     }
 
+    //  Leaves as soon as the running tasks allow.
+    drain() {
+        this.leave();
+        this.#handOver();
+    }
+
+    #handOver() {
+        if (!this.isDraining) for (const attempt of this.#running.values()) attempt.onDrain?.();
+        this.isDraining = true;
+    }
+
     //  Has so many slots from now on. Without a slot, the broker shows the trouble.
     resize(slots, trouble) {
         const unable = slots ? "" : String(toNote(trouble.replace(/\p{C}+/gu, " ")));
@@ -135,7 +148,8 @@ export class Queue {
     }
 
     #hear(message) {
-        const { call, tasks, stop, warning, line, ready } = message;
+        const { call, tasks, stop, warning, line, ready, drain } = message;
+        if (drain) this.#handOver();
         if (ready) this.#announce(ready);
         if (call) this.#post({});
         if (warning) this.#log?.warn(show(warning));

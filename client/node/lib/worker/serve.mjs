@@ -49,7 +49,7 @@ export async function work(runner, settings, { signal, log }) {
         if (leaving.signal.aborted || signal?.aborted) return;
         const place = settings.groups ? {} : readPlace(group, endpoint, keyFile);
         const queue = new Queue({ ...settings, ...place }, runner, log);
-        onAbort(leaving.signal, () => queue.leave());
+        onAbort(leaving.signal, () => queue.drain());
         await queue.run();
     } finally {
         await runner.close();
@@ -79,7 +79,7 @@ function readLife(handler, life) {
 //  `slots` processes, and a process that goes on after the end of its attempt is killed.
 //
 //  Returns when the broker drains the worker, when `signal` is aborted, or after SIGTERM or
-//  Ctrl-C. Running tasks are finished before.
+//  Ctrl-C. Running tasks are finished before, or handed over between two steps.
 export async function serve(groups, handler, { signal, log = console, ...options } = {}) {
     if (typeof handler !== "function" && !(handler instanceof URL))
         throw new TypeError("the handler must be a function, or the URL of a module: " +
