@@ -10,7 +10,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import stint
+from stint import _attempt
 
+_attempt.GRACE = _attempt.GRACE_IN_PLACE
 app = stint.App("branching")
 
 
@@ -159,6 +161,97 @@ async def fails_in_a_group(p):
 
 
 @program
+async def fails_unseen(p):
+    card = asyncio.create_task(do(p, "card", 1))
+    await p.step("slow", after, p, "card")
+    await asyncio.wait([card])
+    await do(p, "stock")
+    return await card
+
+
+@program
+def fails_unseen_in_a_job(p):
+    with ThreadPoolExecutor(1) as pool:
+        card = pool.submit(do, p, "card", 1)
+        pool.submit(int).result()
+        do(p, "stock")
+        return card.result()
+
+
+@program
+def fails_often(p, inside):
+    def run():
+        with ThreadPoolExecutor(1) as pool:
+            jobs = [pool.submit(do, p, word, int(word != "z")) for word in "abcdz"]
+        return [job.result() for job in jobs]
+
+    return p.step("outer", run, attempts=2, backoff=0) if inside else run()
+
+
+@program
+async def is_told(p, ends):
+    """A branch that is older than the failure learns of it in a way that nothing can detect."""
+    async def card():
+        try:
+            await do(p, "card", 1)
+        except Declined as error:
+            errors.put_nowait(error)
+            raise
+
+    async def other():
+        error = await errors.get()
+        await asyncio.wait([task])
+        await do(p, "invoice")
+        if ends:
+            raise error
+
+    errors = asyncio.Queue()
+    others, task = asyncio.create_task(other()), asyncio.create_task(card())
+    await asyncio.gather(task, return_exceptions=True)
+    await others
+    replay(p)
+
+
+@program
+def first_in_thread(p, winner):
+    def loser():
+        while not p.over:
+            time.sleep(0.01)
+        note(p, "stopped")
+        do(p, "never")
+
+    won = p.first("race", loser=loser, **racers(p, winner))
+    replay(p)
+    return won
+
+
+@program
+async def first_in_loop(p, winner):
+    async def loser():
+        try:
+            await asyncio.Event().wait()
+        finally:
+            note(p, "stopped")
+
+    won = await p.first("race", loser=loser, **racers(p, winner))
+    replay(p)
+    return won
+
+
+def racers(p, winner):
+    return {"step": {"step": lambda: note(p, "work", 1), "late": 600, "message": "ok"},
+            "children": {"children": (app.group, [add.prepare(1, 2)]), "late": 600},
+            "late": {"children": (app.group, ["x"], {"delay": "30d"}), "late": 0.05}}[winner]
+
+
+@program
+def first_leaves(p):
+    note(p, "begun")
+    won = p.first("race", children=(app.group, ["x"], {"delay": "30d"}), yes="ok")
+    return won, p.receive("rest", "ok")
+
+
+@program
 def cleans_up(p):
     try:
         do(p, "upload", 1)
@@ -288,7 +381,7 @@ async def reminds(p, cancels):
         timer = asyncio.create_task(p.sleep(f"t{day}", span))
         await asyncio.wait([answer, timer], return_when=asyncio.FIRST_COMPLETED)
         if answer.done():
-            await asyncio.sleep(0.8)  # longer than the grace, beside the losers
+            await asyncio.sleep(0.8)  # beside the losers
             return day, answer.result()
         if cancels:
             answer.cancel()

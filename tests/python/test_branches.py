@@ -10,7 +10,10 @@ from scene import TIMEOUT
 #  threads run. The frame that the interpreter is about to describe may have returned by then.
 SEARCH = """
 import concurrent.futures, gc, threading, time
-from stint import _branches
+from stint import _insides
+
+def search():
+    return {_insides.read_stack(thread).branch for thread in threading.enumerate()}
 
 class Garbage:
     def __init__(self):
@@ -36,19 +39,17 @@ searching.set()
 with concurrent.futures.ThreadPoolExecutor(2) as pool:
     jobs = {pool.submit(work), pool.submit(work)}
     try:
-        while not jobs <= set(_branches._thread_branches().values()):
+        while not jobs <= search():
             time.sleep(0.001)
         gc.set_threshold(1)
         for _ in range(10):
             Garbage()
-            found = _branches._thread_branches()
-            assert jobs <= set(found.values()), found
-            assert not any(_branches.is_joining(thread, set()) for thread in found)
+            assert jobs <= search()
     finally:
         searching.clear()
 print(gc.isenabled())
 gc.disable()
-_branches._thread_branches()
+search()
 print(gc.isenabled())
 """
 

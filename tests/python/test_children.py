@@ -51,8 +51,8 @@ class Children(scene.Scene):
                     self.assertEqual(self.wait(task), b"aa. . \xff\xff. " + b"b" * 10000 + b".")
 
     def test_branches_that_only_await_children_leave_without_a_grace(self):
-        self.serve("gathers", """from stint import _steps
-_steps.GRACE = _steps.GRACE_AFTER_WAIT = 1e6
+        self.serve("gathers", """from stint import _attempt
+_attempt.GRACE = 1e6
 async def branch(name):
     return (await payload.children(name, payload.group, [name]))[0]
 return ''.join(await asyncio.gather(*map(branch, 'abc'))) if payload == b'parent' else payload""")

@@ -63,6 +63,37 @@ class Rules:
         if GROUP:
             self.ends(programs.fails_in_a_group.push(), "card", "card card stock")
 
+    def test_a_failure_that_nobody_has_seen_is_retried(self):
+        for program in programs.fails_unseen, programs.fails_unseen_in_a_job:
+            self.ends(program.push(), "card", "card stock card")
+
+    def test_failures_beside_each_other_cost_one_attempt(self):
+        for inside in False, True:
+            self.ends(programs.fails_often.options(attempts=2).push(inside), list("abcdz"),
+                      "a b c d z a b c d")
+
+    def test_a_failure_is_recorded_however_another_branch_learns_of_it(self):
+        self.ends(programs.is_told.push(False), None, "card invoice |")
+        self.dies(programs.is_told.push(True), "^step card: ", "card invoice")
+
+    def test_first_takes_steps_and_children_and_stops_the_losers(self):
+        for program in programs.first_in_thread, programs.first_in_loop:
+            for winner, value in [("step", "work"), ("children", [{"sum": 3}]), ("late", None)]:
+                if winner != "step" and isinstance(self, InPlace):
+                    continue  # nothing else happens there while the loser runs
+                with self.subTest(winner):
+                    handle = program.push(winner)
+                    self.assertEqual(handle.wait(timeout=TIMEOUT), [winner, value])
+                    self.assertEqual(set(effects(handle.task)) - {"work"}, {"stopped", "|"})
+
+    def test_first_cancels_children_that_have_lost(self):
+        self.waits(handle := programs.first_leaves.push(), "begun")
+        handle.send("ok", 1)
+        scene.until("the child is cancelled",
+                    lambda: programs.app.handle(handle.task + 1).state() == "cancelled")
+        handle.send("ok", 2)
+        self.assertEqual(handle.wait(timeout=TIMEOUT), [["yes", 1], 2])
+
     def test_a_recorded_failure_ends_the_task_at_once(self):
         self.dies(programs.cleans_up.push(), "^step upload: .*Declined: declined", "upload cleanup")
 
@@ -194,7 +225,7 @@ class InWorker(Rules, scene.Scene):
 
     def test_a_sequential_handler_leaves_without_a_grace(self):
         for group, word in ("plain", ""), ("awaits", "await "):
-            self.serve(group, "import datetime; from stint import _steps; _steps.GRACE = 1e6\n"
+            self.serve(group, "import datetime; from stint import _attempt; _attempt.GRACE = 1e6\n"
                        f"{word}payload.sleep('due', datetime.datetime.fromisoformat("
                        "payload.decode()))", f"processes={self.processes}")
             due = datetime.datetime.now(zoneinfo.ZoneInfo("Asia/Tokyo")) + datetime.timedelta(2)
@@ -202,6 +233,62 @@ class InWorker(Rules, scene.Scene):
             scene.until("it waits", lambda: self.client.show(task)["state"] == "delayed")
             asked = due.timestamp() - self.client.show(task)["until"] / 1000
             self.assertTrue(before - 2 < asked < time.time() + 2, asked - before)
+
+    def test_only_pending_work_gets_the_grace(self):
+        self.serve("lone", """from stint import _attempt; _attempt.GRACE = 1e6
+p, kept = payload, []
+async def step(name): await p.step(name, int)
+async def slowly():
+    await asyncio.sleep(0.3)
+    await p.step("tell", open("told", "a").close)
+exec("async def work(): " + p.decode(), names := {**globals(), **locals()})
+await names["work"]()
+await p.sleep("day", "1d")""", f"processes={self.processes}")
+        for code in ["await asyncio.gather(p.step('a', int), p.step('b', int))",
+                     "kept.append(asyncio.create_task(step('a'))); await kept[0]",
+                     "await asyncio.to_thread(int); await p.step('a', asyncio.sleep, 0.01)",
+                     "await p.step('a', lambda: p.sleep('b', '1d'), time_limit=600)",
+                     "await p.first('a', b=('nobody', ['x']), c=600)",
+                     "kept.append(asyncio.create_task(slowly()))",
+                     "await asyncio.gather(p.sleep('a', 600), slowly())",
+                     "t = asyncio.create_task(slowly()); await asyncio.gather(p.sleep('a', 600))"]:
+            task = self.client.push("lone", code)
+            scene.until(code, lambda: self.client.show(task)["state"] == "delayed")
+            self.assertEqual((self.home / "told").exists(), "slowly" in code, code)
+            (self.home / "told").unlink(missing_ok=True)
+
+    def test_the_grace_ends_before_the_time_limit(self):
+        self.serve("limit", "from stint import _attempt; _attempt.GRACE = 1e6\n"
+                   "await asyncio.gather(payload.sleep('day', '1d'), asyncio.Event().wait())",
+                   f"processes={self.processes}")
+        for limit in "2s", "8s", "32s":  # a slow machine needs more than the last quarter
+            task = self.client.push("limit", "x", time_limit=limit, attempts=1)
+            scene.until("it leaves", lambda: self.client.show(task)["state"] in ("delayed", "dead"))
+            if self.client.show(task)["state"] == "delayed":
+                return
+        self.fail("it has not left in time")
+
+    def test_a_draining_worker_hands_over_between_steps(self):
+        body = """def work(n):
+    open(f"{payload.group}.{n}.{payload.attempt}", "x").close()
+    while payload.attempt == 1 and not payload._is_draining(): time.sleep(0.01)
+    return payload.step(f"inner-{n}", int)
+def branch(name):
+    for n in range(2): payload.step(f"{name}{n}", work, f"{name}{n}", at_most_once=True)
+"""
+        for kind, rest in enumerate(["branch('a'); branch('b')", """
+from concurrent.futures import ThreadPoolExecutor
+with ThreadPoolExecutor() as pool: list(pool.map(branch, 'ab'))""", """
+await asyncio.gather(*(asyncio.to_thread(branch, name) for name in 'ab'))"""]):
+            group = f"drains-{kind}"
+            old = self.serve(group, body + rest, f"processes={self.processes}")
+            task, first = self.client.push(group, "x", attempts=1), ["a0", "b0"][:kind + 1]
+            scene.until("steps run", lambda: len([*self.home.glob(group + ".*")]) == len(first))
+            self.end(old)
+            self.serve(group, body + rest)
+            self.client.wait(task, timeout=TIMEOUT)
+            self.assertEqual(sorted(file.name for file in self.home.glob(group + ".*")), [
+                f"{group}.{name}.{2 - (name in first)}" for name in ("a0", "a1", "b0", "b1")])
 
 
 class InProcesses(InWorker):

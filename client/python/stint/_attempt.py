@@ -11,23 +11,26 @@ import itertools
 import threading
 import time
 import weakref
-from typing import TYPE_CHECKING, Any, NamedTuple, Optional, Union
+from typing import TYPE_CHECKING, Any, Callable, NamedTuple, Optional, Union
 
-from ._branches import (Receivers, active_contexts, has_active_threads, is_joining, settle,
-                        start_aside, with_awaiters)
+from ._branches import Followers, has_active_threads, is_joining, settle, start_aside
 from ._choices import records_failures
 from ._errors import Later, later_watchers
 from ._handled import Failures
+from ._insides import blocked_contexts, read_stack
+from ._marks import are_only_in
 from ._recorder import Recorder
 from ._rehearsal import Rehearsal
-from ._values import Payload, enclosing, handling
+from ._values import Payload
 
 if TYPE_CHECKING:
     from ._steps import Use
 
 Rank = tuple[float, int, int]  # outcomes are delivered in this order
 
-GRACE, GRACE_AFTER_WAIT = 0.5, 10.0  # seconds without a step, after which a program leaves
+GRACE = 10.0  # seconds without a step, after which a program with an open wait leaves
+GRACE_IN_PLACE = 1.0  # that of a worker would slow tests down
+SOON = 0.001  # seconds after which a task that only changes its attempt runs again
 
 
 class Unrecorded(NamedTuple):
@@ -35,7 +38,6 @@ class Unrecorded(NamedTuple):
 
     error: BaseException
     record: dict[str, Any]
-    receivers: Receivers
 
 
 class Order:
@@ -116,9 +118,15 @@ class Attempt:
         self.settled = 0  # the highest of all answers
         self.delivered = 0  # the highest number of an outcome that the program has got
         self.unrecorded: dict[Use, Unrecorded] = {}  # in the order of their delivery
+        self.provisional: dict[Use, Followers] = {}  # failures that may be discarded (rule 5)
+        self.cancelled: list[Use] = []  # steps that are discarded with such a failure
+        self.failed_tries = 0  # of all functions in this attempt
+        self.held: set[Use] = set()  # steps that are left to the next worker (rule 16)
+        self.hands_over = False  # there has been such a step
+        self.has_marks = True  # each task of the handler has one
         self.raised: dict[int, tuple[BaseException, str]] = {}  # by id, with the name of the step
         self.failures, self.records_failures = Failures(), records_failures()
-        self.active_at, self.grace = time.monotonic(), GRACE
+        self.active_at, self.grace = time.monotonic(), GRACE_IN_PLACE if payload._place else GRACE
         if not payload._home and not payload._place:
             with _by_hand_guard:
                 _by_hand.add(self)
@@ -132,22 +140,26 @@ class Attempt:
                     use.hold()
                     use.wake()
 
-    def received(self, caller: Any) -> list[Use]:
-        """Returns the steps whose failures are recorded before this branch goes on (rule 4).
+    async def retry_failures(self, error: BaseException, counts: Callable[[Use], bool]) -> bool:
+        """Discards the provisional failures behind an exception. Returns whether it has any."""
+        names = self.failures.handled_by(error)
+        behind = [use for use in list(self.provisional) if use.name in names and counts(use)]
+        uses = [use for use in behind if self.provisional.pop(use).allow_retry()]
+        cancelled = [use for use in self.cancelled if use.name in names]
+        if uses and self.failures.recorded.intersection(names) <= {
+                use.name for use in (*uses, *cancelled)}:
+            uses = cancelled + uses
+        return any([await use.reopen() for use in uses])
 
-        Any branch may have cancelled a step. But an earlier failure may be the cause, as in a task
-        group, so a cancellation is never recorded without the failures before it.
-        """
-        found: list[Use] = []
-        others: list[Use] = []
-        with self.guard:
-            for use, failure in list(self.unrecorded.items()):
-                is_received = failure.receivers.include_current(caller)
-                if "cancelled" in failure.record and (is_received or not others):
-                    found, others = [*found, *others, use], []
-                else:
-                    (found if is_received else others).append(use)
-        return found
+    async def end(self, payload: Payload, error: Optional[BaseException]) -> None:
+        """Prepares the next attempt, when the handler and its steps have ended."""
+        if payload._over or payload._end:
+            return
+        if self.hands_over:
+            payload._end = Later("its worker drains", SOON)
+        elif isinstance(error, Exception) and not isinstance(error, Later):
+            if await self.retry_failures(error, lambda use: True) and not self.failed_tries:
+                payload._end = Later("a step runs again that has failed beside another", SOON)
 
     def blame(self, error: BaseException) -> str:
         """Returns "step NAME: " if a step has raised an exception or a part of it, or ""."""
@@ -161,29 +173,56 @@ class Attempt:
         with self.guard:
             if payload._end or payload._returned or not self._is_idle(payload):
                 return []
-            waits = list(self.waits)
-            payload._end = Later(f"step {waits[0].name} waits")
-        root, tasks = payload._root, {use.task for use in waits}
-        if root and root not in tasks:  # a handler that awaits a wait gets time to clean up
-            delay = GRACE_AFTER_WAIT if root in with_awaiters(tasks) else 0
-            loop = root.get_loop()
+            self._stop(payload, Later(f"step {next(iter(self.waits)).name} waits"))
+            return list(self.waits)
+
+    def hold(self, payload: Payload, use: Use, is_placed: bool) -> bool:
+        """Returns whether a step is left to the next worker, and ends the attempt if none runs."""
+        with self.guard:
+            self.held.add(use)
+            running = self._running(payload) - self.held
+            if not is_placed and any(map(self._may_enclose, running)):
+                self.held.remove(use)
+                return False
+            self.hands_over = True
+            if not running and not payload._end:
+                self._stop(payload, Later("its worker drains", SOON))
+            return True
+
+    def _may_enclose(self, step: Use) -> bool:
+        """Returns whether a step may need the step of a thread that has inherited no context."""
+        stack = read_stack(step.thread)
+        is_placed = (*step.outer, step)[0].name not in self.unplaced
+        return is_placed or not stack or bool(stack.awaited)
+
+    def _stop(self, payload: Payload, reason: Later) -> None:
+        """Ends the attempt. A coroutine that goes on is cancelled when it had time to clean up."""
+        payload._end = reason
+        payload._wake_steps()
+        if payload._root and all(use.task is not payload._root for use in list(payload._steps)):
+            loop = payload._root.get_loop()
+            delay = min(self.grace, (payload._limit_at - time.monotonic()) / 2)
             loop.call_soon_threadsafe(loop.call_later, delay, _interrupt, payload)
-        return waits
+
+    def _running(self, payload: Payload) -> set[Use]:
+        """Returns the steps that neither wait nor have an inner wait."""
+        running = payload._steps.difference(self.waits, *(use.outer for use in self.waits))
+        threads = {use.thread for use in self.waits if not use.task}
+        for use in list(running) if threads else ():
+            if is_joining(use.thread, threads):  # a thread does not inherit the enclosing step
+                running.difference_update(use.outer, [use])
+        return running
+
+    def _awaits_only_waits(self, payload: Payload) -> bool:
+        root, waiting = payload._root, {use.task for use in self.waits}
+        return bool(root and root.get_loop() is asyncio._get_running_loop()
+                    and are_only_in(payload._marks, blocked_contexts(root, waiting)))
 
     def _is_idle(self, payload: Payload) -> bool:
-        outer = {step for use in self.waits for step in use.outer}
-        threads = {use.thread for use in self.waits if not use.task}
-        for use in payload._steps - outer - set(self.waits) if threads else ():
-            if is_joining(use.thread, threads):  # a thread does not inherit the enclosing step
-                outer.update(use.outer, [use])
-        if payload._steps - outer != self.waits.keys() or min(self.waits.values()) < self.settled:
+        if self._running(payload) or self.hands_over or min(self.waits.values()) < self.settled:
             return False
-        contexts = list(active_contexts({use.task for use in self.waits}))
-        if any(context and context.get(enclosing) in outer & payload._steps
-               for context in contexts):
-            return False  # a step works beside its inner wait
-        if time.monotonic() >= self.active_at + self.grace or not payload._threads:
-            return True
-        return (threading.current_thread() in (payload._threads[0], threading.main_thread())
-                and not any(one is None or one.get(handling) == id(payload) for one in contexts)
-                and not has_active_threads(payload._threads))
+        due = min(self.active_at + self.grace, payload._limit_at - payload.time_limit / 4)
+        return time.monotonic() >= due or not payload._threads or (
+            self.has_marks and (not payload._marks or self._awaits_only_waits(payload))
+            and not any(use.marks for use in list(payload._steps))
+            and not has_active_threads(payload._threads))

@@ -1,4 +1,4 @@
-"""Finds the failures of steps that an exception handles (rules 4 and 5 of step-rules.md)."""
+"""Finds the failures of steps that an exception handles (rules 4 to 6 of step-rules.md)."""
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
 
@@ -33,6 +33,11 @@ def _chain(error: Optional[BaseException]) -> set[int]:
             members = getattr(one, "exceptions", None)
             todo += [one.__context__, one.__cause__, *(members if type(members) is tuple else ())]
     return set(map(_identify, found.values()))
+
+
+def is_behind(error: BaseException, other: Optional[BaseException]) -> bool:
+    """Returns whether an exception is another one, or in its chain."""
+    return _identify(error) in _chain(other)
 
 
 class Failures:

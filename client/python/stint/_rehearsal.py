@@ -30,7 +30,6 @@ class _Wait(NamedTuple):
     due: float  # milliseconds on the simulated clock
     default: Optional[bytes]  # the result at that time; None for a backoff or children
     behind: int = 0  # number of the last outcome that the program had got before it
-    has_cases: bool = False
 
 
 class Rehearsal:
@@ -48,6 +47,7 @@ class Rehearsal:
         self._waits: dict[str, _Wait] = {}
         self._open: set[str] = set()  # waits that have not ended, and are not abandoned
         self._messages: list[tuple[str, bytes]] = []
+        self._with_cases: set[str] = set()  # names of the steps whose result is a winner
         self._settled = 0
         self._guard = task.place._guard if task else threading.RLock()
 
@@ -57,8 +57,12 @@ class Rehearsal:
         body = body or b""
         with self._guard:
             self._settle()
+            if "first" in options:
+                self._with_cases.add(name)
             if what in ("close", "write"):
-                self._record(name, decode(body))
+                self._record_body(name, body)
+            elif what == "fail" and "delay" in options and name in self._steps:
+                self.discard([name])
             elif what == "fail":
                 self._fail(name, body, options)
             elif what == "abandon":
@@ -71,19 +75,22 @@ class Rehearsal:
             elif what == "open" and name in self._waits and name not in self._steps:
                 self._open.add(name)
             self._settle()
-            return Answer(*self._state(name, "first" in options), self._numbers.get(name, 0),
+            return Answer(*self._state(name), self._numbers.get(name, 0),
                           self._failures[name], settled=self._settled)
 
-    def _state(self, name: str, has_cases: bool) -> tuple[str, bytes]:
+    def _state(self, name: str) -> tuple[str, bytes]:
         if name not in self._steps:
             return "delayed" if name in self._open else "running", b""
         value = self._steps[name]
         if isinstance(value, BaseException):
             return "dead", self._failed.get(name) or encode(to_record(value))
-        if has_cases:
+        if name in self._with_cases:
             case, value = (value, None) if isinstance(value, str) else value
             return "done", f"{case}\n".encode() + encode(value)
         return "done", encode(value)
+
+    def _record_body(self, name: str, body: bytes) -> None:
+        self._record(name, decode_winner(body) if name in self._with_cases else decode(body))
 
     def _record(self, name: str, value: Any) -> None:
         self._steps[name] = value
@@ -126,7 +133,7 @@ class Rehearsal:
                               " steps")
             self._waits[name] = _Wait(
                 prefixes, times[earliest], earliest + default if options else None,
-                options.get("after", 0), "first" in options)
+                options.get("after", 0))
         self._open.add(name)
 
     def _settle(self) -> None:
@@ -146,11 +153,11 @@ class Rehearsal:
                 self._end(name, None)
 
     def _end(self, name: str, body: Optional[bytes]) -> None:
-        wait = self._waits.pop(name)
+        del self._waits[name]
         self._open.discard(name)
         self._settled += 1
         if body is not None:
-            self._record(name, decode_winner(body) if wait.has_cases else decode(body))
+            self._record_body(name, body)
 
     def _has_ended(self, names: set[str]) -> bool:
         self._settle()

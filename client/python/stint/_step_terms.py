@@ -64,8 +64,13 @@ def read_sleep(duration: Optional[When], at: Union[str, datetime.datetime],
     return read_time(at if duration is None else duration, zone)
 
 
-def read_cases(cases: Mapping[str, When]) -> list[dict[str, Any]]:
-    """Returns the fields for the cases of first()."""
+def is_work(case: Any) -> bool:
+    """Returns whether a case of first() is a step or children."""
+    return callable(case) or isinstance(case, tuple)
+
+
+def read_cases(cases: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Returns the fields for the messages and times of first()."""
     def read(name: str, case: When) -> dict[str, Any]:
         if not isinstance(case, str):
             return read_time(case)
@@ -76,4 +81,5 @@ def read_cases(cases: Mapping[str, When]) -> list[dict[str, Any]]:
 
     if not 1 <= len(cases) <= CASES_MAX:
         raise TypeError(f"first() takes 1 to {CASES_MAX} cases, as in yes='approve', late=3600")
-    return [{"name": check_name(name, "case"), **read(name, case)} for name, case in cases.items()]
+    return [{"name": name, **read(name, case)} for name, case in cases.items()
+            if check_name(name, "case") and not is_work(case)]

@@ -17,17 +17,19 @@ import time
 from typing import TYPE_CHECKING, Any, Awaitable, Callable, Coroutine, Mapping, NoReturn, Optional
 
 from ._address import identity
-from ._attempt import GRACE, GRACE_AFTER_WAIT, Attempt, Order, Rank, Unrecorded
-from ._branches import Receivers, current_task, settle, start_aside
+from ._attempt import Attempt, Order, Rank, Unrecorded
+from ._branches import (Followers, copies_contexts, current_branch, current_task, settle,
+                        start_aside, unmark_when_done)
 from ._children import Children
 from ._compat import UPGRADE
 from ._errors import Error, Failed, Later, Over, Refused, Timeout
 from ._failures import from_record, read_record, to_record
 from ._log import log
+from ._marks import Marks, handling, is_handling, mark, unmark
 from ._recorder import Answer
-from ._step_terms import Tries
+from ._step_terms import ATTEMPTS_MAX, Tries
 from ._terms import check_name
-from ._values import Payload, Result, decode, decode_winner, enclosing, encode, handling
+from ._values import Payload, Result, decode, decode_winner, enclosing, encode
 from .hooks import stepping
 
 if TYPE_CHECKING:
@@ -68,12 +70,16 @@ class Use:
         self.thread = threading.current_thread()
         self._order: Optional[Order] = None  # in an event loop
         self._answer = Answer()  # the last one
-        self._once = self._is_repeated = self._has_waited = self._has_attempts = False
+        self._once = self._is_repeated = self._has_attempts = False
         self._began = self._attempt.failures.tick()
         self._type: Optional[Type] = None  # of its result
         self._inner: list[str] = []  # names that the current try has used
         self.outer: tuple[Use, ...] = ()  # the steps whose functions have called this one
+        self.marks: Marks = []  # of its function
+        self._parent: Any = None  # the last task that has had a step in this context
         self.deadline = math.inf  # of the current try
+        self.is_decided = self.has_winner = False  # if it is a race
+        self._has_children = False
         self.wake: Callable[[], None] = lambda: None  # ends a pause, from any thread
 
     async def step(self, function: Callable[[], Any], tries: Tries) -> Any:
@@ -120,7 +126,9 @@ class Use:
         body = None if value is ... else encode(value)
         self._locate()
         self._check()
-        await self._record_received()
+        await self._record_failures()
+        if self._attempt.hands_over:
+            await self._hand_over()
         answer = await self._ask("read" if body is None else "write", body)
         self._attempt.active_at = time.monotonic()
         return decode(answer.body) if body is None else None
@@ -134,10 +142,19 @@ class Use:
     async def _perform(self, work: Callable[..., Awaitable[bytes]], *arguments: Any) -> bytes:
         """Returns what work() returns. The end of the attempt waits for it."""
         self._locate()
+        unmark()
         try:
             self._enter()
-            await self._record_received()
+            if self.task and self.task not in (self._parent, self._payload._root):
+                await unmark_when_done(self.task)
+            await self._record_failures()
+            is_draining = self._payload._is_draining
+            if is_draining and len(self._attempt.names) > 1 and is_draining():
+                await self._hand_over()
             return await work(*arguments)
+        except Timeout:
+            await self._withdraw()
+            raise
         except asyncio.CancelledError as error:
             self._attempt.failures.add(self.name, error, self._began)
             await self._note_cancelled(error)
@@ -150,11 +167,20 @@ class Use:
             self._attempt.active_at = time.monotonic()
             self._payload._steps.discard(self)
             self._release()
+            if is_handling() and self._payload._threads:  # in a worker
+                mark(self.outer[-1].marks if self.outer else self._payload._marks, self.task)
 
     def _locate(self) -> None:
-        self.task, outer = current_task(), enclosing.get()
-        if outer in self._payload._steps:
+        self.task, self._parent, outer = current_task(), handling.get().task(), enclosing.get()
+        if outer in self._payload._steps or outer and outer.is_late():
             self.outer = (*outer.outer, outer)
+
+    async def _hand_over(self) -> None:
+        """Leaves a step to the next worker, unless a running step needs it (rule 16)."""
+        while not self.outer and self._attempt.hold(self._payload, self, is_handling()):
+            self._release()
+            self._check()
+            await self._pause(POLL)
 
     def _enter(self) -> None:
         attempt, name = self._attempt, self.name
@@ -166,16 +192,16 @@ class Use:
                 self._number, self._is_repeated = attempt.names[name], True
             elif attempt.names.setdefault(name, self._number) != self._number:
                 self._leave(Error(f"step {name}: {AGAIN}"), None)
+            if not self.outer and not is_handling():
+                attempt.unplaced.append(name)
         for step in self.outer:
             step._inner.append(name)
-        if not self.outer and not handling.get():
-            attempt.unplaced.append(name)
         if loop := asyncio._get_running_loop():
             self._order = attempt.orders.get(loop) or attempt.orders.setdefault(loop, Order())
             self.hold()
 
     def _check(self, waits: bool = False) -> None:
-        """Lets nothing begin in an attempt that has to end. A running step may finish (rule 16)."""
+        """Lets nothing begin in an attempt that has to end. A running step may finish (rule 15)."""
         payload = self._payload
         if payload._over or payload._end or payload._returned and (waits or not self.outer):
             raise Over(str(payload._end or f"step {self.name}: the attempt is over"))
@@ -183,8 +209,9 @@ class Use:
             raise Timeout("the time limit of the step is over")
 
     def is_late(self) -> bool:
-        """Returns whether this step, or one around it, has reached its time limit."""
-        return any(step.deadline <= time.monotonic() for step in (*self.outer, self))
+        """Returns whether this step, or one around it, is out of time or has lost a race."""
+        return any(step.is_decided or step.deadline <= time.monotonic()
+                   for step in (*self.outer, self))
 
     def hold(self) -> None:
         """Holds back other outcomes, because this step may have a lower one."""
@@ -199,8 +226,6 @@ class Use:
         payload, order = self._payload, self._order
         if order and (order.delivery or len(payload._steps) > 1 or not payload._heard):
             await order.turn(self, rank)
-        if self._has_waited:
-            self._attempt.grace = GRACE_AFTER_WAIT
 
     async def _deliver(self, answer: Answer, error: Optional[Exception] = None) -> bytes:
         """Returns a recorded result, or raises a recorded failure, when its turn has come."""
@@ -219,6 +244,8 @@ class Use:
         attempt.raised[id(error)] = error, self.name
         attempt.failures.add(self.name, error, self._began, record.get("steps", ()),
                              self._has_attempts)
+        if record.get("provisional"):
+            attempt.provisional[self] = Followers(error, self._payload._root)
         raise error
 
     #  Functions
@@ -233,13 +260,15 @@ class Use:
         elif self._once or self._is_repeated or time.monotonic() > self._payload._heard + SURE:
             answer = await self._open()
         while answer.state == "running":
-            unplaced = len(self._attempt.unplaced)
+            unplaced, failed = len(self._attempt.unplaced), self._attempt.failed_tries
             try:
                 result = await self._call(function, tries.time_limit)
             except Later:
                 raise
             except Exception as error:
-                await self._fail(error, answer.failures + 1, tries)
+                #  A try does not count if it has only replayed a provisional failure
+                if not await self._retry_inner(error) or self._attempt.failed_tries > failed:
+                    await self._fail(error, answer.failures + 1, tries)
             else:
                 return await self._close(result)
             self._attempt.reusable.update(self._inner, self._attempt.unplaced[unplaced:])
@@ -264,6 +293,8 @@ class Use:
         self._inner.clear()
         self._release()
         token = enclosing.set(self)
+        if is_handling():
+            self.marks = mark([], self.task)
         self.deadline = time.monotonic() + limit if limit else math.inf
         try:
             with stepping(self._payload, self.name):
@@ -281,6 +312,8 @@ class Use:
         finally:
             self.deadline = math.inf
             enclosing.reset(token)
+            self.marks = []
+            unmark()
             self.hold()
             for use in list(self._attempt.unrecorded):  # the outcome of this step stands for them
                 if self in use.outer:
@@ -291,8 +324,8 @@ class Use:
         if self.deadline == math.inf or not self.task:
             return await result
         work = asyncio.ensure_future(result)
-        timer = work.get_loop().call_later(self.deadline - time.monotonic(), work.cancel,
-                                           context=contextvars.Context())
+        unmark()
+        timer = work.get_loop().call_later(self.deadline - time.monotonic(), work.cancel)
         try:
             await asyncio.wait([work])
         except asyncio.CancelledError:
@@ -317,8 +350,9 @@ class Use:
     #  Failures
 
     async def _fail(self, error: Exception, number: int, tries: Tries) -> None:
-        """Raises the exception of a try, or opens the backoff before the next one (rule 6)."""
+        """Raises the exception of a try, or opens the backoff before the next one (rule 7)."""
         attempt = self._attempt
+        attempt.failed_tries += 1
         for use, failure in list(attempt.unrecorded.items()):
             if failure.error is error and use.name in attempt.unplaced:
                 attempt.unrecorded.pop(use, None)  # an inner step in another thread has raised it
@@ -346,27 +380,62 @@ class Use:
         if not self._attempt.records_failures:
             return
         record = {**to_record(error), "after": self._attempt.delivered}
-        self._attempt.unrecorded[self] = Unrecorded(error, record, Receivers(error))
+        if "cancelled" not in record:
+            self._attempt.provisional[self] = Followers(error, self._payload._root)
+        self._attempt.unrecorded[self] = Unrecorded(error, record)
 
     async def _note_cancelled(self, error: asyncio.CancelledError) -> None:
-        payload = self._payload
-        if payload._over or payload._end or payload._returned or self._answer.state == "dead":
+        payload, attempt = self._payload, self._attempt
+        if payload._over or payload._end or payload._returned or self in attempt.held:
             return
-        self._note_failure(error)
-        if self._answer.state == "delayed":
+        attempt.cancelled.append(self)
+        if self._answer.state != "dead":
+            self._note_failure(error)
+            await self._withdraw()
+
+    async def _withdraw(self) -> None:
+        """Closes a wait that the program has given up. Children that have lost a race end."""
+        state = self._answer.state
+        if (self._has_children and state not in ("done", "dead")
+                and any(step.has_winner for step in self.outer)):
+            await self._ask("fail", encode(to_record(asyncio.CancelledError())))
+        elif state == "delayed":
             await self._ask("abandon")
 
-    async def _record_received(self) -> None:
-        """Records the failures on which the current branch may act (rule 4)."""
+    async def _record_failures(self) -> None:
+        """Records all failures that the program has got, because it may act on them (rule 4)."""
         attempt, running = self._attempt, self._payload._steps
         if self.task and len(running) > len(self.outer) + (self in running):
             await settle()  # a step that was just cancelled has yet to notice
-        for use in attempt.received(self._caller) if attempt.unrecorded else ():
+        if attempt.provisional:
+            descent = [current_branch(), self._caller, self._parent]
+            for use, followers in list(attempt.provisional.items()):
+                followers.add(descent, self._payload._threads)
+                if followers.is_final:
+                    attempt.provisional.pop(use, None)
+        for use in list(attempt.unrecorded):
             if failure := attempt.unrecorded.get(use):
-                await use._ask("fail", use._encode_failure(failure.error, failure.record),
-                               {"try": use._answer.failures + 1})
+                record = {**failure.record, "provisional": use in attempt.provisional}
+                await use._ask("fail", use._encode_failure(failure.error, record),
+                               {"try": min(use._answer.failures + 1, ATTEMPTS_MAX)})
                 attempt.unrecorded.pop(use, None)
                 attempt.raised[id(failure.error)] = failure.error, use.name
+
+    async def _retry_inner(self, error: Exception) -> bool:
+        attempt = self._attempt
+        return bool(attempt.provisional) and await attempt.retry_failures(
+            error, lambda use: self in use.outer or use.name in attempt.unplaced)
+
+    async def reopen(self) -> bool:
+        """Has a step run again if its failure is recorded. Returns whether the broker agrees."""
+        self._attempt.unrecorded.pop(self, None)
+        if self._answer.state != "dead":
+            return False
+        answer = await self._ask("fail", self._answer.body,
+                                 {"try": self._answer.failures or 1, "delay": 0})
+        if answer.state != "dead":
+            self._attempt.failures.recorded.discard(self.name)
+        return answer.state != "dead"
 
     def _rebuild(self, record: dict[str, Any]) -> Exception:
         def refuse(why: str) -> NoReturn:
@@ -399,7 +468,7 @@ class Use:
     async def _wait(self, default: Optional[bytes], options: Mapping[str, Any]) -> bytes:
         if "message" not in options and (options.get("delay") or "line" in options):
             self._forbid_in_once()  # also in a test, where every time is over at once
-        self._has_waited, options = True, {**options, "after": self._attempt.delivered}
+        options = {**options, "after": self._attempt.delivered}
         return await self._deliver(await self._poll("watch", default, options))
 
     async def _poll(self, what: str, body: Optional[bytes], options: Mapping[str, Any]) -> Answer:
@@ -416,9 +485,11 @@ class Use:
                     self._forbid_in_once()
                 if attempt.recorder.is_old:
                     self._leave(Later(f"step {self.name} waits"), None)
+                if self.task and self not in attempt.waits and not await copies_contexts():
+                    attempt.has_marks = False
                 with attempt.guard:
                     if self not in attempt.waits:
-                        attempt.active_at, attempt.grace = time.monotonic(), GRACE
+                        attempt.active_at = time.monotonic()
                     attempt.waits[self] = max(settled, answer.settled)
                 await self._idle(answer.delay_ms / 1000 or math.inf)
         finally:
@@ -450,14 +521,13 @@ class Use:
             self.wake = event.set
             event.wait(seconds)
             return
-        #  The callbacks have an empty context, so that they do not count as work of the handler
-        loop, woken, context = self.task.get_loop(), asyncio.Event(), contextvars.Context()
+        loop, woken = self.task.get_loop(), asyncio.Event()
 
         def wake() -> None:
             with contextlib.suppress(RuntimeError):  # the event loop was closed
-                loop.call_soon_threadsafe(woken.set, context=context)
+                loop.call_soon_threadsafe(woken.set, context=contextvars.Context())
 
-        self.wake, timer = wake, loop.call_later(seconds, woken.set, context=context)
+        self.wake, timer = wake, loop.call_later(seconds, woken.set)
         try:
             await woken.wait()
         finally:
@@ -466,7 +536,7 @@ class Use:
     async def _children(self, children: Children, default: Any) -> bytes:
         if children.bodies:
             self._forbid_in_once()
-        self._has_waited, recorder = True, self._attempt.recorder
+        self._has_children, recorder = True, self._attempt.recorder
         answer = await self._ask("spawn", None, {"sum": children.sum()}, g=children.group)
         if answer.state in ("done", "dead"):
             return await self._deliver(answer)
@@ -557,7 +627,7 @@ class Use:
         """Ends the attempt, whatever its handler returns."""
         reason.__cause__ = cause
         payload = self._payload
-        if self._once or not payload._returned or payload._has_failed:  # rule 16
+        if self._once or not payload._returned or payload._has_failed:  # rule 15
             payload._end = payload._end or reason
             payload._wake_steps()
         raise Over(str(payload._end or reason)) from cause

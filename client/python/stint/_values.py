@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from ._attempt import Attempt
     from ._calls import Call
     from ._errors import Error
+    from ._marks import Marks
     from ._options import Options
     from ._step_terms import When
     from ._steps import Use
@@ -40,7 +41,6 @@ STATES = dict(enumerate((
 BYTES = b"\xffb"  # in front of recorded bytes; neither JSON nor text begins with it
 _to_json = json.JSONEncoder(ensure_ascii=False, allow_nan=False).encode
 
-handling: ContextVar[int] = ContextVar("stint_handling", default=0)  # id of the handler's payload
 enclosing: ContextVar[Any] = ContextVar("stint_step", default=None)  # the step whose function runs
 
 
@@ -217,6 +217,9 @@ class Payload(bytes):
     _attempt: Optional[Attempt] = None  # from the first step on
     _threads: list[threading.Thread] = []  # that of the handler, then all that ran at its start
     _root: Optional[asyncio.Task[Any]] = None  # runs the handler, if that is a coroutine
+    _marks: Marks = []  # of the handler
+    _limit_at = math.inf  # when its time limit ends
+    _is_draining: Optional[Callable[[], bool]] = None  # tells whether the worker drains
     _over = False  # the broker or the worker has ended the attempt
     _returned = False  # the handler has ended
     _has_failed = False  # it has ended with an exception
@@ -379,17 +382,23 @@ class Payload(bytes):
             until.update(read_time(within))
         return run(Use(self, name).wait(default, until))
 
-    def first(self, name: str, /, **cases: When) -> Any:
-        """Waits for the first of several messages and times, and returns (case, value).
+    def first(self, name: str, /,
+              **cases: Union[When, Callable[[], Any], tuple[Any, ...]]) -> Any:
+        """Waits for the first of several cases, stops the others, and returns (case, value).
 
-        A case is the name of a message, or a time: a timedelta, a datetime or a number of seconds.
-        The value of a time is None. Only the message of the winner is consumed.
+        A case is the name of a message; a time, as a timedelta, a datetime or a number of seconds;
+        a function, which runs as a step; or children, as (group, payloads) or (group, payloads,
+        options). The value of a time is None. Only the message of the winner is consumed. A losing
+        coroutine is cancelled, and a plain function sees payload.over.
 
         >>> def order(payload):
         ...     case, value = payload.first("boss", yes="approve", no="reject", late=3600)
         """
-        from ._step_terms import read_cases
+        from ._step_terms import is_work, read_cases
         from ._steps import Use, run
+        if any(map(is_work, cases.values())):
+            from ._race import Race
+            return run(Race(self, name, cases).decide())
         return run(Use(self, name).first(read_cases(cases)))
 
     def children(self, name: str, group: str, payloads: Iterable[Union[Body, Call[Any]]], *,

@@ -7,15 +7,16 @@ import inspect
 import logging
 import threading
 import time
-from typing import Any, Awaitable, Callable, NamedTuple, Union
+from typing import Any, Awaitable, Callable, NamedTuple, Optional, Union
 
 from .. import hooks
 from .._dispatch import name_function
 from .._errors import Later, Over, Refused, Timeout, describe
 from .._log import log
+from .._marks import mark
 from .._terms import count_milliseconds
 from .._trace import enter
-from .._values import Body, Payload, handling, to_bytes
+from .._values import Body, Payload, to_bytes
 from .._wire import DONE, FAILED, LATER, REFUSED
 from . import forks
 from .times import clock, describe_limit
@@ -112,7 +113,9 @@ def success(result: Any, payload: Payload) -> Outcome:
 def _begin(payload: Payload) -> None:
     """Notes where a handler starts, so that its steps can find its other branches."""
     enter(payload.meta)
-    handling.set(id(payload))
+    payload._marks = mark([])
+    if payload.time_limit:
+        payload._limit_at = time.monotonic() + payload.time_limit
     payload._threads = [threading.current_thread(), *threading.enumerate()]
 
 
@@ -124,22 +127,31 @@ def _close(payload: Payload, has_failed: bool) -> None:
         payload._wake_steps()
 
 
-def _finish_steps(payload: Payload, has_failed: bool) -> None:
-    _close(payload, has_failed)
+def _finish_steps(payload: Payload, error: Optional[BaseException]) -> None:
+    _close(payload, error is not None)
     while payload._steps:
         time.sleep(PAUSE)
+    if payload._attempt:
+        from .._steps import run
+        run(payload._attempt.end(payload, error))
 
 
 async def supervise(result: Awaitable[Any], payload: Payload) -> Any:
     """Returns the result of a handler that is a coroutine, when its running steps have ended."""
-    payload._root, process, has_failed = asyncio.current_task(), forks.pid, True
+    payload._root, process, error = asyncio.current_task(), forks.pid, None
+    payload._marks = mark([], payload._root)  # the caller, which has the old ones, is no branch
     try:
-        value, has_failed = await result, False
-        return value
+        return await result
+    except BaseException as raised:
+        error = raised
+        raise
     finally:
-        _close(payload, has_failed)
+        _close(payload, error is not None)
         while payload._steps and forks.pid == process:
             await asyncio.sleep(PAUSE)
+        if payload._attempt and forks.pid == process:
+            await payload._attempt.end(payload, error)
+        error = None  # its traceback has this frame
 
 
 def call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outcome:
@@ -160,11 +172,11 @@ def _call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outc
         if type(result) is not bytes and inspect.isawaitable(result):
             result = run(supervise(result, payload))
         forks.end_stray(process)
-        _finish_steps(payload, False)
+        _finish_steps(payload, None)
         return success(result, payload)
     except BaseException as error:
         forks.end_stray(process, error)
-        _finish_steps(payload, True)
+        _finish_steps(payload, error)
         raise
 
 

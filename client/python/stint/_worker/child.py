@@ -1,6 +1,6 @@
 """A process for handlers, from inside: it loads, sets up, takes tasks and tears down.
 
-    from the worker  run HOME PAYLOAD..., report KIND TEXT HOME PAYLOAD..., leave
+    from the worker  run HOME PAYLOAD..., report KIND TEXT HOME PAYLOAD..., drain, leave
     to the worker    ready HOOKS SOURCE, failed TEXT, progress DONE NOTE,
                      end VERDICT BODY DELAY GIVES_UP, left
 """
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import selectors
 import signal
 import socket
 import threading
@@ -44,6 +45,7 @@ class _Child:
         self._end, self._codec = end, Codec(end, False)
         self._guard = threading.Lock()  # any thread may report progress
         self._loop = Loop()
+        self._has_drain = False  # this message was read
 
     def live(self, start: Start) -> None:
         try:
@@ -67,7 +69,7 @@ class _Child:
                 run = call if payload.fence >= 0 else bulk.call
                 outcome = run(life.handler, payload, self._loop.run)
                 self._send("end", *outcome, payload._exits)
-            else:
+            elif what == "report":
                 _report(KINDS[message[0]](message[1]), self._make_payload(*message[2:]))
                 self._send("ready", True, None)
 
@@ -79,16 +81,30 @@ class _Child:
         """Yields the worker's messages. An event loop keeps its connections alive meanwhile."""
         while True:
             if loop := self._loop.loop:
-                loop.add_reader(self._end, loop.stop)
+                loop.add_reader(self._end, self._stop_loop, loop)
                 loop.run_forever()
                 loop.remove_reader(self._end)
+                self._end.setblocking(True)  # uvloop has changed that
             if not (data := self._end.recv(READ)):
                 return
-            yield from self._codec.unpack(data)
+            messages = list(self._codec.unpack(data))
+            self._has_drain |= ["drain"] in messages
+            while messages:
+                yield messages.pop(0)
+
+    def _stop_loop(self, loop: Any) -> None:
+        loop.remove_reader(self._end)  # uvloop would call this again, and stop its next run
+        loop.stop()
+
+    def _is_draining(self) -> bool:
+        """During an attempt, the worker sends no other message than "drain"."""
+        with selectors.DefaultSelector() as ready:
+            ready.register(self._end, selectors.EVENT_READ)
+            return self._has_drain or bool(ready.select(0))
 
     def _make_payload(self, home: list[Any], *arguments: Any) -> Payload:
         payload = Payload(*arguments)
-        payload._home = home[0], home[1]
+        payload._home, payload._is_draining = (home[0], home[1]), self._is_draining
         payload._report = lambda done, note: self._send("progress", done, note)
         return payload
 

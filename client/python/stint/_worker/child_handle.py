@@ -105,6 +105,11 @@ class ChildHandle:
         self.tasks, self._progress = self.tasks + 1, payload._report
         self._pipe.send("run", payload._home, *payload.__getnewargs__())
 
+    def drain(self) -> None:
+        """Has the process hand its task over between two steps."""
+        assert self._pipe
+        self._pipe.send("drain")
+
     async def report(self, payload: Payload, error: BaseException) -> None:
         """Has the process run the hooks of a killed attempt. It is ready again if they return."""
         self.is_ready = False

@@ -75,6 +75,9 @@ class InProcess:
         elif not self._awaits(payload):
             self._loop.call_later(HUNG_SECONDS, self._warn_hung, payload._key)
 
+    def drain(self) -> None:
+        """Does nothing, because the attempts read the flag themselves."""
+
     async def close(self, at_once: bool) -> None:
         """Cancels the coroutines, and ends the threads when their handlers return."""
         for coroutine in self._coroutines.values():

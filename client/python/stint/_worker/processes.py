@@ -128,6 +128,8 @@ class Processes:
         if self._slots.begin(payload):
             slot.is_running = True
             slot.child.run(payload)
+            if self._slots.is_draining:
+                slot.child.drain()
         else:
             self._free(slot)
 
@@ -166,6 +168,12 @@ class Processes:
             if slot.payload is payload and slot.is_running:
                 assert payload._stop
                 self._abort(slot, payload, payload._stop)
+
+    def drain(self) -> None:
+        """Has the processes hand their tasks over between two steps."""
+        for slot in self._all:
+            if slot.child and slot.is_running:
+                slot.child.drain()
 
     def _abort(self, slot: _Slot, payload: Payload, error: BaseException) -> None:
         assert slot.child

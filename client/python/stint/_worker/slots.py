@@ -35,6 +35,7 @@ class Slots:
         self.start: Callable[[Payload, float], None]
         self.on_end: Optional[Callable[[], None]] = None  # after each attempt, in any thread
         self.taken: dict[Key, Payload] = {}  # tasks that have a slot
+        self.is_draining = False  # tasks are handed over between their steps
         self._guard = threading.Lock()  # for the queue and the counts
         self._waiting: collections.OrderedDict[Key, Payload] = collections.OrderedDict()
         self._busy = self._away = 0

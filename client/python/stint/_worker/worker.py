@@ -39,6 +39,9 @@ class Runner(Protocol):
     def stop(self, payload: Payload) -> None:
         """Ends an attempt that is over."""
 
+    def drain(self) -> None:
+        """Tells the running attempts that Slots.is_draining has become true."""
+
     async def close(self, at_once: bool) -> None:
         """Ends all attempts, and the processes."""
 
@@ -138,13 +141,16 @@ class Worker:
             log.warning("the worker leaves when its running tasks have ended, %d are left; a second"
                         " signal ends it at once", running)
         self._is_leaving, self.is_cut_short = True, self.is_cut_short or at_once
-        self._slots.leave()
+        self.drain()
         if at_once or not self._is_connected:
             self._quit()
 
     def drain(self) -> None:
         """Lets the worker finish its tasks and leave, without a warning."""
         self._slots.leave()
+        self._slots.is_draining = True
+        if self._is_connected:
+            self._runner.drain()
 
     def resize(self, slots: int) -> None:
         """Has the worker run up to so many tasks from now on."""
@@ -172,6 +178,7 @@ class Worker:
     def _add(self, group: str, needs: str, until: float, is_first: bool, items: list[list[Any]],
              *frames: bytes) -> None:
         home, report, payloads = self._settings.home, self._slots.report_progress, []
+        is_draining = functools.partial(getattr, self._slots, "is_draining")
         gpus = devices.count_gpus(needs) if needs else 0
         for item in items:
             task, fence, number, body, limit, meta = (*item, 0, 0, 0, 0)[:6]
@@ -180,6 +187,7 @@ class Worker:
             payload._key = key = task, fence
             payload._home, payload._until, payload._gpus = home, until, gpus
             payload._report = functools.partial(report, key)
+            payload._is_draining = is_draining
             payloads.append(payload)
         if is_first:
             payloads[0]._until = float("inf")

@@ -7,7 +7,6 @@ import functools
 import json
 import os
 import socket
-import threading
 import traceback
 from typing import Any, Iterator, Optional
 
@@ -105,8 +104,6 @@ def _call(result: TaskResult, payload: Payload) -> Any:
         return task.call(*arguments, **result.kwargs)
 
     async def run() -> Any:
-        #  Steps look for other branches from the handler's thread, and asgiref has started another
-        payload._threads = [threading.current_thread(), *payload._threads]
         return await supervise(task.acall(*arguments, **result.kwargs), payload)
 
     return async_to_sync(run)()
