@@ -4,7 +4,9 @@
 #
 #    STINT_BIN    directory of the programs               (.build/release)
 #    PROGRAMS     number of generated programs            (2)
-#    ONLY         threads, asyncio, node or shell         (all)
+#    ONLY         pattern: threads, asyncio, node, shell  (all)
+#    NODE         program that runs JavaScript            (node)
+#    VARIANT      uvloop or anyio, for asyncio; or blind: each private access fails   (none)
 #
 #  Tier: clients
 #  Needs: nodejs python3-zmq python3-msgpack
@@ -24,5 +26,5 @@ begin_watched threads "$PYTHON" "$programs/handlers.py" threads
 begin_watched asyncio "$PYTHON" "$programs/handlers.py" asyncio
 echo "import { serve } from '$root/client/node/stint.mjs';
       await serve('node', new URL('file://$programs/handler.mjs'), { slots: 4 });" > worker.mjs
-begin_watched node node worker.mjs
+begin_watched node "${NODE:-node}" worker.mjs
 "$PYTHON" "$programs/judge.py" "$seed" "${PROGRAMS:-2}" || fail 'a program had impossible effects'

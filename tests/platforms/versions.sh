@@ -2,9 +2,10 @@
 #  Runs the tests of the packages for Python and Node on the oldest and the newest versions.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#    VERSIONS     only some interpreters, as in "python=3.9 nodejs=26"    (those of install.md)
+#    VERSIONS     only some interpreters, as in "python=3.9 nodejs=26 bun"  (those of install.md)
 #    ONLY         only tests of Python, and files for Node, with this in their names   (all)
 #
+#  Each interpreter also runs the generated programs with steps, in all variants, and so does Bun.
 #  The interpreters are installed into .build/versions, and kept for the next run.
 #
 #  Tier: platforms
@@ -15,7 +16,7 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh versions
 . tests/e2e/install.sh
 modules=(pyzmq msgpack msgspec pydantic pytest hypothesis joblib cloudpickle gevent eventlet mypy
-    flask fastapi 'sqlalchemy[asyncio]' 'psycopg[binary]')
+    flask fastapi 'sqlalchemy[asyncio]' 'psycopg[binary]' uvloop anyio)
 
 #  Prints the oldest and the newest version in the manual's table: documented LANGUAGE
 documented ()
@@ -29,6 +30,29 @@ with_conda ()
     micromamba create --quiet --yes --root-prefix "$1/cache" --prefix "$1/programs" \
         --override-channels --channel conda-forge "$2" ${3:+pip} && rm -rf "$1/cache" || return
     [ $# = 2 ] || "$1/programs/bin/python" -m pip install "${@:3}"
+}
+
+#  Runs the generated programs, in each variant: run_programs FORMS VARIANT...
+run_programs ()
+{
+    local variant
+    for variant in "${@:2}"; do
+        echo "programs with steps, $variant:"
+        if ONLY=$1 VARIANT=$variant bash tests/e2e/e2e_steps_programs.sh; then
+            passed=$((passed + 1))
+        else
+            failed=$((failed + 1))
+        fi
+    done
+}
+
+#  Bun runs only these programs, and has no promise hooks.
+run_with_bun ()
+{
+    local folder=$PWD/.build/versions/bun
+    echo bun:
+    install_once with_npm "$folder" bun
+    NODE=$folder/node_modules/.bin/bun run_programs node plain
 }
 
 #  Runs the script of a package, and counts its tests: run_with python=VERSION | nodejs=VERSION
@@ -50,6 +74,12 @@ run_with ()
     read -ra counts < <(tail -n 1 "$home/said" | grep -oE '[0-9]+ passed, [0-9]+ failed, .*')
     passed=$((passed + ${counts[0]:-0})) skipped=$((skipped + ${counts[4]:-0}))
     [ "$code" = 0 ] || failed=$((failed + (${counts[2]:-0} ? ${counts[2]:-0} : 1)))
+    if [[ $1 = python=* ]]; then
+        run_programs 'threads|asyncio' plain blind
+        run_programs asyncio uvloop anyio
+    else
+        NODE=$folder/programs/bin/node run_programs node plain blind
+    fi
 }
 
 read -r oldest_python newest_python < <(documented Python)
@@ -62,7 +92,9 @@ command -v micromamba > /dev/null ||
     skip 'the interpreters are installed with micromamba; put micromamba into PATH'
 
 passed=0 failed=0 skipped=0
-all="python=$oldest_python python=$newest_python nodejs=$oldest_node nodejs=$newest_node"
-for version in ${VERSIONS:-$all}; do run_with "$version"; done
+all="python=$oldest_python python=$newest_python nodejs=$oldest_node nodejs=$newest_node bun"
+for version in ${VERSIONS:-$all}; do
+    if [ "$version" = bun ]; then run_with_bun; else run_with "$version"; fi
+done
 echo "versions: $passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]

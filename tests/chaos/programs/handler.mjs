@@ -2,6 +2,12 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import fs from "node:fs";
+import v8 from "node:v8";
+
+import { Recorder } from "../../../client/node/lib/recorder.mjs";
+
+Recorder.prototype.grace = 100; //  So that tasks with several branches leave their worker, too
+if (process.env.VARIANT === "blind") v8.promiseHooks = undefined;
 
 export default async function handler(task) {
     const [path, point, root] = JSON.parse(String(task));
@@ -24,6 +30,8 @@ export default async function handler(task) {
         step: (name) => task.step(name, () => note("ran", name)),
         sleep: (name) => task.sleep(name, "300ms"),
         children: (name) => task.children(name, "child", [`${path} ${name}a`, `${path} ${name}b`]),
+        first: (name) => task.first(name, { step: { step: () => note("ran", name) },
+            lost: { children: [`${path} lost`], group: "child", delay: "1h" }, late: { delay: "1h" } }),
         fork: (name, children) => Promise.all(children.map(run)),
         group: (name, children) => Promise.allSettled(children.map(run)),
         catch: (name, [paid, declined]) =>

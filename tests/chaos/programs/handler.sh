@@ -20,6 +20,7 @@ toss ()
 }
 
 do_step () { stint step "$1" -- "$0" note ran "$1" && note got "$1"; }
+do_first () { do_step "$1"; }
 do_sleep () { stint step "$1" --delay 300ms && note got "$1"; }
 do_catch () { stint step "$1" --attempts 1 -- "$0" toss "$1"; }
 do_children () { printf '%s\n' "$LEDGER $1"{a,b} | stint step "$1" --map child && note got "$1"; }

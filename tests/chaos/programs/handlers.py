@@ -2,6 +2,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
 import contextlib
+import functools
 import json
 import os
 import signal
@@ -10,6 +11,19 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import stint
+from stint import _attempt, _insides
+
+VARIANT = os.environ.get("VARIANT")
+
+_attempt.GRACE = 0.1  # so that tasks with several branches leave their worker, too
+if VARIANT == "uvloop":
+    import uvloop
+    asyncio.set_event_loop_policy(uvloop.EventLoopPolicy())
+if VARIANT == "anyio":
+    import anyio
+if VARIANT == "blind":
+    vars(_insides).update(sys=None, vars=lambda _: {}, getattr=lambda _, name, default: default,
+                          isinstance=None)
 
 
 class DeclinedError(Exception):
@@ -39,6 +53,9 @@ class Program:
     def leaf(self, kind, name):
         if kind == "sleep":
             return self.task.sleep(name, "300ms")
+        if kind == "first":
+            return self.task.first(name, step=lambda: self.note("ran", name), late=3600,
+                                   lost=("child", [f"{self.path} lost"], {"delay": "1h"}))
         if kind == "children":
             return self.task.children(name, "child", [f"{self.path} {name}{end}" for end in "ab"])
         return self.task.step(name, self.note, "ran", name)
@@ -74,8 +91,9 @@ class Program:
                 await self.run_async(child)
         elif kind == "catch":
             try:
-                await asyncio.gather(self.task.step(name, self.toss, name))
-            except DeclinedError:
+                await together(lambda: self.task.step(name, self.toss, name))
+            except Exception as error:
+                assert isinstance(getattr(error, "exceptions", [error])[0], DeclinedError), error
                 await self.run_async(children[1])
             else:
                 await self.run_async(children[0])
@@ -87,9 +105,21 @@ class Program:
         elif kind == "fork":
             await asyncio.gather(*map(self.run_async, children))
         else:
-            async with asyncio.TaskGroup() as group:
-                for child in children:
-                    group.create_task(self.run_async(child))
+            await together(*(functools.partial(self.run_async, child) for child in children))
+
+
+async def together(*functions):
+    """Runs functions in a task group, if there are task groups."""
+    if VARIANT == "anyio":
+        async with anyio.create_task_group() as group:
+            for function in functions:
+                group.start_soon(function)
+    elif sys.version_info >= (3, 11):
+        async with asyncio.TaskGroup() as group:
+            for function in functions:
+                group.create_task(function())
+    else:
+        await asyncio.gather(*(function() for function in functions))
 
 
 def with_threads(task):
@@ -98,6 +128,7 @@ def with_threads(task):
 
 
 async def with_asyncio(task):
+    assert VARIANT != "uvloop" or isinstance(asyncio.get_running_loop(), uvloop.Loop)
     program = Program(task)
     await program.run_async(program.root)
 

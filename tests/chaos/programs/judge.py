@@ -5,13 +5,15 @@ They append "ATTEMPT ran NAME" to the task's ledger for each effect, and "ATTEMP
 step has returned. A task kills its own process once, when its ledger has a given length.
 
 The step of a `catch` fails and succeeds in turns, and both sides of a `race` end before the task
-does. So a later attempt takes the other branch unless the outcome was recorded.
+does. So a later attempt takes the other branch unless the outcome was recorded. A `first` is
+a step that wins against children and a time.
 """
 #  SPDX-License-Identifier: MPL-2.0
 import itertools
 import json
 import os
 import random
+import re
 import sys
 from pathlib import Path
 
@@ -26,7 +28,7 @@ def generate(rng):
     names = (f"s{number}" for number in itertools.count())
 
     def sequence(kinds):
-        nodes = [["step", next(names)]]
+        nodes = [[rng.choice(["step", "step", "first"]), next(names)]]
         while kinds:
             kind, *kinds = kinds
             node = [kind, next(names)]
@@ -81,7 +83,7 @@ class Ledger:
     def walk(self, node, after):
         """Follows the one run without a crash that could have had these effects."""
         kind, name, *children = node
-        if kind in ("step", "catch"):
+        if kind in ("step", "catch", "first"):
             after = self.effect(name, after)
         if kind == "catch":
             children = [children[(len(self.find("ran", name)) + int(name[1:])) % 2]]
@@ -120,7 +122,7 @@ def run(client, cases):
 def main(seed, count):
     rng = random.Random(seed)
     programs = [generate(rng) for _ in range(count)]
-    groups = [group for group in GROUPS if os.environ.get("ONLY", "") in group]
+    groups = [group for group in GROUPS if re.search(os.environ.get("ONLY", ""), group)]
     with stint.Client(timeout=float(os.environ["TEST_TIMEOUT"])) as client:
         whole = [(group, *program, 0) for program in enumerate(programs) for group in groups]
         cases = [(*case[:3], point + 1) for case, ledger in zip(whole, run(client, whole))
