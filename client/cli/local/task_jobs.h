@@ -9,9 +9,8 @@
 #include <sys/types.h>
 
 typedef struct {
-    bool held;  //  A process waits in a step, or ends the program
-    bool
-        active;  //  Another one may go on by itself: it runs, or waits for no child or pipe
+    bool held;       //  A process waits in a step, or ends the program
+    bool active;     //  Another one runs, or waits for neither a child nor a pipe
     uint64_t trace;  //  Differs between two looks if another one has run meanwhile
 } task_jobs_t;
 
