@@ -18,7 +18,7 @@
     ROW (PAUSE_FIRST_MS, 1000, "First pause after a failed start; doubles each time")      \
     ROW (PAUSE_LAST_MS, 60000, "Longest pause after a failed start")                       \
     ROW (SHARED_WAITING, 256, "Most waiting tasks if all slots share one process")         \
-    ROW (WAITING_BYTES, 16 << 20, "Most bytes of the payloads of waiting tasks")         \
+    ROW (WAITING_BYTES, 16 << 20, "Most bytes of the payloads of waiting tasks")           \
     ROW (BULK_ROWS, 4096, "Most rows in a call of a bulk function")                        \
     ROW (BULK_WAIT_MS, 10000, "Longest wait of a row for the others of its call")          \
     ROW (BULK_STOP_MS, 5000, "A call that outlasts its time limit by this time hangs")
