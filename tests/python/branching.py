@@ -238,6 +238,18 @@ async def first_in_loop(p, winner):
     return won
 
 
+@program
+async def first_blocks_in_loop(p, winner):
+    def loser():
+        while not p.over:
+            time.sleep(0.01)
+        note(p, "stopped")
+
+    won = await p.first("race", loser=loser, **racers(p, winner))
+    replay(p)
+    return won
+
+
 def racers(p, winner):
     return {"step": {"step": lambda: note(p, "work", 1), "late": 600, "message": "ok"},
             "children": {"children": (app.group, [add.prepare(1, 2)]), "late": 600},

@@ -77,7 +77,8 @@ class Rules:
         self.dies(programs.is_told.push(True), "^step card: ", "card invoice")
 
     def test_first_takes_steps_and_children_and_stops_the_losers(self):
-        for program in programs.first_in_thread, programs.first_in_loop:
+        for program in (programs.first_in_thread, programs.first_in_loop,
+                        programs.first_blocks_in_loop):
             for winner, value in [("step", "work"), ("children", [{"sum": 3}]), ("late", None)]:
                 if winner != "step" and isinstance(self, InPlace):
                     continue  # nothing else happens there while the loser runs

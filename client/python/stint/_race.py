@@ -10,6 +10,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import contextvars
+import inspect
 import threading
 from typing import Any, Callable, Coroutine, Mapping, Optional
 
@@ -44,11 +45,12 @@ class _InThread(Use):
                              daemon=True).start()
             del context
             try:
-                return await asyncio.wrap_future(job)
+                result = await asyncio.wrap_future(job)
             except asyncio.CancelledError:
                 self._payload._steps.add(rest := Use(self._payload, self.name))  # it still runs
                 job.add_done_callback(lambda _: self._payload._steps.discard(rest))
                 raise
+            return await result if inspect.isawaitable(result) else result
 
         return await super()._call(start, limit)
 
@@ -99,17 +101,18 @@ class Race(Use):
     def _run_anywhere(self) -> Any:
         unmark()
         if self.task:
-            return self._run(Use)
+            return self._run()
         with contextlib.closing(asyncio.new_event_loop()) as loop:
             try:
-                return loop.run_until_complete(self._run(_InThread))
+                return loop.run_until_complete(self._run())
             finally:
                 if (order := self._attempt.orders.pop(loop, None)) and order.delivery:
                     loop.run_until_complete(order.delivery)
 
-    async def _run(self, kind: type[Use]) -> bytes:
+    async def _run(self) -> bytes:
         wait = Use(self._payload, f"{self.name}._")
-        works = {case: self._start(case, kind) for case in self._works}
+        works = {case: self._start(case, Use if inspect.iscoroutinefunction(work) else _InThread)
+                 for case, work in self._works.items()}
         tasks = {asyncio.create_task(work): case for case, work in works.items()}
         if self._waits:
             tasks[asyncio.create_task(wait.first(self._waits))] = ""
