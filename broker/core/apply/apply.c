@@ -31,10 +31,10 @@ static void
 s_note_attempt (core_t *core, task_t *task, const record_failed_t *record)
 {
     task_attempt_t attempt = {task->until, record->at, TASK_PAST_LOST, ""};
-    if (record->attempts < task->attempts)
-        attempt.end = TASK_PAST_LATER;
-    else if (record->failures > task->failures)
+    if (record->failures > task->failures)
         attempt.end = TASK_PAST_FAILED;
+    else if (record->state == STINT_DELAYED)
+        attempt.end = TASK_PAST_LATER;
     task->tried = true;
     task_past_note (&core->past, task->id, &attempt, record->worker);
     uint32_t group = record->state == STINT_DEAD ? 0 : task->group;

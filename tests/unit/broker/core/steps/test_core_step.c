@@ -346,3 +346,12 @@ Test (core_step, a_task_that_is_put_off_after_a_step_has_begun)
         s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
     }
 }
+
+Test (core_step, a_first_attempt_that_defers_after_a_step_is_not_listed_as_lost)
+{
+    step_scene_record (&s_it, "charge", 11, "paid");
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 2, "", 1);
+    const task_past_row_t *row = task_past_find (&s_it.rig->core->past, 1);
+    cr_assert_eq (row->count, 1);
+    cr_assert_eq (row->list [0].end, TASK_PAST_LATER);
+}
