@@ -117,6 +117,7 @@ typedef enum {
     STINT_ERROR_FULL_WATCHES,
     STINT_ERROR_FULL_TAKES,
     STINT_ERROR_FULL_MEMORY,
+    STINT_ERROR_KEY_PASSED,
     //  end table
 } stint_error_cause_t;
 

@@ -49,4 +49,16 @@ stint_status_t stint_branch_spawn (stint_client_t *self, stint_branch_t *branch,
 stint_status_t stint_branch_suspend (stint_client_t *self, stint_branch_t *branch,
                                      stint_bytes_t others);
 
+//  Lets the task of a step continue as a new one with this payload, if the attempt
+//  succeeds.
+stint_status_t stint_branch_continue (stint_client_t *self, stint_step_t *step,
+                                      stint_bytes_t payload);
+
+//  Works like stint_client_send, for a task that the caller has just pushed with this
+//  payload and a unique key. If the task ends without reading the message, its successor
+//  can get both.
+stint_status_t stint_branch_send (stint_client_t *self, uint64_t task, const char *name,
+                                  stint_bytes_t value, stint_bytes_t payload,
+                                  const char *unique, bool *found);
+
 #endif

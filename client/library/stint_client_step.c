@@ -10,6 +10,7 @@
 
 #include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_branch.h"
+#include "client/library/stint_client_compat.h"
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_tasks.h"
 #include "client/library/stint_client_zone.h"
@@ -34,6 +35,7 @@ typedef struct {
     uint32_t tries;                //  Number of the try that has failed
     int64_t at;                    //  Milliseconds since 1970 at which the wait ends
     const stint_awaited_t *first;  //  Messages of a wait for several
+    const stint_bytes_t *create;   //  Payload of a new task, at the end of a message
 } s_request_t;
 
 static const stint_bytes_t s_nothing = {NULL, 0};
@@ -111,6 +113,7 @@ s_write (stint_client_t *self, const stint_step_t *step, const s_request_t *requ
         {request->sum, "sum", NULL, request->sum},
         {request->task, "task", request->task, 0},
         {request->rule, "rule", request->rule, 0},
+        {request->create, "create", NULL, request->create ? request->create->size : 0},
         {request->unique, "unique", request->unique, 0}};
     int64_t deadline = stint_client_request (self, STP_STEP);
     stint_client_text (self, 'o', request->operation);
@@ -300,6 +303,19 @@ stint_client_write_checkpoint (stint_client_t *self, stint_step_t *step,
 }
 
 stint_status_t
+stint_branch_continue (stint_client_t *self, stint_step_t *step, stint_bytes_t payload)
+{
+    stint_status_t status =
+        s_ask (self, step, &(s_request_t){.operation = "continue", .payload = &payload},
+               STP_ACCEPTED);
+    if (status == STINT_OK || !stint_compat_is_unknown (self))
+        return status;
+    return stint_client_fail (
+        self, STINT_ERR_PENDING,
+        "the broker is too old to continue a task as a new one; upgrade the broker");
+}
+
+stint_status_t
 stint_client_give_step (stint_client_t *self, uint64_t task, const char *name,
                         stint_bytes_t result)
 {
@@ -365,6 +381,25 @@ stint_client_send (stint_client_t *self, uint64_t task, const char *name,
 {
     s_request_t request = {.operation = "send", .payload = &value, .unique = unique};
     return s_send (self, &(stint_step_t){.task = task, .name = name}, &request, found);
+}
+
+stint_status_t
+stint_branch_send (stint_client_t *self, uint64_t task, const char *name,
+                   stint_bytes_t value, stint_bytes_t payload, const char *unique,
+                   bool *found)
+{
+    stint_writer_t writer = {NULL, 0, 0};
+    stint_write_raw (&writer, value);
+    stint_write_raw (&writer, payload);
+    stint_bytes_t both = stint_writer_bytes (&writer);
+    s_request_t request = {
+        .operation = "send", .payload = &both, .unique = unique, .create = &payload};
+    stint_status_t status =
+        s_send (self, &(stint_step_t){.task = task, .name = name}, &request, found);
+    stint_writer_clear (&writer);
+    return status != STINT_OK && stint_compat_is_unknown (self)
+               ? stint_client_send (self, task, name, value, unique, found)
+               : status;
 }
 
 stint_status_t

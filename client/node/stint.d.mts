@@ -895,6 +895,18 @@ export class Payload extends Buffer {
     checkpoint(name: string, value: unknown): Promise<void>;
 
     /**
+     * Asks for a successor, which starts when the handler has returned. It has this payload, the key
+     * and the options of this task, its unread messages, and no steps. So the history of an endless
+     * loop stays short.
+     *
+     * @example
+     * let total = Number(task);
+     * for (let n = 0; n < 100; n++) total += await task.receive(`add-${n}`, "add");
+     * return task.continueAsNew(String(total));
+     */
+    continueAsNew(payload: Body | Call): Promise<void>;
+
+    /**
      * Waits. When no other branch runs, the task leaves its worker: this attempt ends, and another
      * one begins when the time has passed.
      *
@@ -1050,7 +1062,8 @@ export type Cause =
     "store_unreadable" | "disk_full" | "disk_slow" | "disk_stalled" | "step_not_ready" |
     "full_tasks" | "full_keys" | "full_dependencies" | "full_steps" | "full_children" |
     "full_groups" | "full_batches" | "full_producers" | "full_schedules" | "full_locks" |
-    "full_sessions" | "full_workers" | "full_watches" | "full_takes" | "full_memory";
+    "full_sessions" | "full_workers" | "full_watches" | "full_takes" | "full_memory" |
+    "key_passed";
 //  end table
 
 /** The causes by name, as in `error.causeCode === Cause.GROUP_DRAINING`. */

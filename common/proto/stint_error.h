@@ -159,7 +159,9 @@
     FULL (FULL_WORKERS, "full_workers", "invalid", "the table of workers is full")         \
     FULL (FULL_WATCHES, "full_watches", "", "the table of waits for single tasks is full") \
     FULL (FULL_TAKES, "full_takes", "", "the table of waiting takes is full")              \
-    FULL (FULL_MEMORY, "full_memory", "later", "the memory budget is used up")
+    FULL (FULL_MEMORY, "full_memory", "later", "the memory budget is used up")             \
+    ERROR (KEY_PASSED, "key_passed", "ended",                                              \
+        "the task has ended, and an unfinished one has its unique key")
 // clang-format on
 
 //  Return the name of a cause, "" for STINT_ERROR_NONE, and the code of its ERROR.

@@ -9,7 +9,7 @@
 #ifndef STINT_METRICS_H
 #define STINT_METRICS_H
 
-//  Counters of each group. The first seven count since the creation of the group, also over
+//  Counters of each group. The first eight count since the creation of the group, also over
 //  restarts of the broker, the others since the broker started. So pushed + reactivated =
 //  finished + failed + cancellations + unfinished tasks. Columns:
 //
@@ -37,6 +37,9 @@
     METRIC (reactivated, 4, "stint_tasks_reactivated_total", NULL,                         \
             "Ended tasks that were retried on request.",                                   \
             "dead and cancelled tasks that were retried on request")                       \
+    METRIC (unread, 11, "stint_messages_unread_total", NULL,                               \
+            "Messages that were unread when their task ended.",                            \
+            "messages that were unread when their task ended, and that no successor got")  \
     METRIC (stale, 8, "stint_results_stale_total", NULL,                                   \
             "Results that came too late and were refused.",                                \
             "results that came too late, since the broker started")                        \

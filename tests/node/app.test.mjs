@@ -129,6 +129,23 @@ anywhere("a batch has the values of its tasks", async () => {
     assert.deepEqual(await app.results("empty"), []);
 });
 
+scenario("in place: a function continues as a new task with its unread messages", async () => {
+    const [own, totals] = [new App("sums"), []];
+    const sum = own.function("sum", async (before) => {
+        if (before === 0) await current().receive("start", "start");
+        totals.push(before + await current().receive("one", "add"));
+        if (totals.length < 2) await current().continueAsNew(sum.prepare(totals[0]));
+    });
+    const place = inPlace(own);
+    try {
+        const handle = await sum.push(0);
+        for (const sent of [["add", 1], ["add", 2], ["start"]]) await handle.send(...sent);
+    } finally {
+        place.close();
+    }
+    assert.deepEqual(totals, [1, 3]);
+});
+
 anywhere("steps, waits and children work", async () => {
     assert.deepEqual(await value(shop.order.push()), [1, "visa"]);
     assert.deepEqual(await value(shop.squares.push(4)), [0, 1, 4, 9]);

@@ -657,6 +657,7 @@ core_audit_fault (const core_t *core)
         const group_t *group = row_group (core, slot);
         AUDIT ((group->version > 0) == (group->description.size > 0));
         live += group->version ? group->description.size + JOURNAL_OVERHEAD : 0;
+        live += group->unread ? JOURNAL_OVERHEAD : 0;
     }
     AUDIT (live == journal_totals (core->journal).live);
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {

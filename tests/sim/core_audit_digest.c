@@ -54,9 +54,9 @@ s_note (const group_note_t *self, uint64_t digest)
 static uint64_t
 s_counts (const group_t *self, uint64_t digest)
 {
-    const uint64_t counts [] = {self->pushed,     self->finished, self->failed,
-                                self->retried,    self->lost,     self->cancellations,
-                                self->reactivated};
+    const uint64_t counts [] = {self->pushed,      self->finished, self->failed,
+                                self->retried,     self->lost,     self->cancellations,
+                                self->reactivated, self->unread};
     for (size_t index = 0; index < sizeof counts / sizeof counts [0]; index++)
         digest = stint_index_mix (digest ^ counts [index]) + index;
     return digest;
@@ -217,7 +217,7 @@ s_task (const task_t *self, uint64_t batch, uint64_t terms)
         (uint64_t) self->number << 32 | position,
         (uint64_t) self->attempts << 48 | (uint64_t) self->failures << 32
             | (uint64_t) self->lost << 16 | state,
-        terms ^ self->blame,
+        terms ^ self->blame ^ (uint64_t) self->continued << 8,
     };
     uint64_t digest = 0;
     for (size_t index = 0; index < sizeof parts / sizeof parts [0]; index++)

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/apply/retrying.h"
+#include "broker/core/steps/policy.h"
 #include "tests/sim/sim_children.h"
 #include "tests/sim/sim_clean_up.h"
 #include "tests/sim/sim_depend.h"
@@ -21,6 +22,8 @@ static struct {
     task_t tasks [MANY_MAX];
     uint32_t count;
 } s_cancelled;
+
+static bool s_waited;  //  The message retries one task, whose steps wait
 
 static bool
 s_is_many (stp_command_t command)
@@ -69,6 +72,8 @@ sim_many_before (sim_t *self, const sim_message_t *message)
     s_cancelled.count = 0;
     if (!s_is_many (message->command))
         return;
+    s_waited = message->command == STP_RETRY && !message->more
+               && wait_holds (core, tasks_find (&core->tasks, message->id));
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         const task_t *task = &core->tasks.tasks.pool [slot];
         if (task->id && s_selects (core, message, task)
@@ -273,6 +278,22 @@ s_judge_bound (sim_t *self, const sim_message_t *message, const reply_t *reply)
         sim_seen (self, RARE_CANCEL_RETRYING);
 }
 
+//  Checks a waiting task that a RETRY has started again. Returns how many the answer
+//  counts.
+
+static uint64_t
+s_judge_restarted (sim_t *self, const sim_message_t *message, const reply_t *reply)
+{
+    if (!s_waited || !reply || reply->count == 0)
+        return 0;
+    sim_check (self, sim_task (self, message->id)->until <= self->broker.now, "S17",
+               "task %lu was retried, and still waits", message->id);
+    sim_steps_t *known = sim_steps_find (self, message->id);
+    if (known)
+        known->parted = 0;
+    return 1;
+}
+
 void
 sim_many_after (sim_t *self, const sim_message_t *message)
 {
@@ -318,7 +339,8 @@ sim_many_after (sim_t *self, const sim_message_t *message)
     //  (PROTOCOL.md, "Selecting tasks")
     bool freed = message->command == STP_CANCEL && message->more
                  && (message->setting == STINT_READY || message->setting == STINT_DELAYED);
-    uint64_t changed = count + s_judge_followers (self, message);
+    uint64_t changed = count + s_judge_followers (self, message)
+                       + s_judge_restarted (self, message, reply);
     sim_check (self, !reply || reply->count == changed || (freed && reply->count > changed),
                "S17", "%lu tasks were changed, of %lu", reply->count, changed);
     sim_check (self, count <= MANY_MAX, "S12", "%lu tasks were changed at once", count);

@@ -25,6 +25,11 @@
     X (RARE_FLOW_CATCH, "later attempt caught the same failure")                           \
     X (RARE_FLOW_DEFER, "deferral discarded the failure of a step")                        \
     X (RARE_FLOW_LEADER, "standby took over a program with branches")                      \
+    X (RARE_SUCCESSOR, "unread message started a successor")                               \
+    X (RARE_CONTINUED, "task continued as a new one")                                      \
+    X (RARE_UNREAD, "unread message was counted")                                          \
+    X (RARE_END_LOST, "crash undid the success of a task with unread messages")            \
+    X (RARE_MESSAGE_LATE, "message was repeated after the end of its task")                \
     X (RARE_WAITED, "attempt ended because a step waits")                                  \
     X (RARE_WAIT_OVER, "task began again when its steps had waited")                       \
     X (RARE_MESSAGE_TAKEN, "step took a message to its task")                              \

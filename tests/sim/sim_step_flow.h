@@ -79,6 +79,7 @@ typedef struct {
     uint64_t shape;                 //  Seed of the program
     uint32_t crashes;               //  One in so many requests meets a crash
     uint32_t kills;                 //  One in so many requests is the last of its attempt
+    uint32_t block;  //  Bytes of a block, if a crash may keep only some blocks; or 0
     flow_attempt_t task;
     flow_step_t steps [FLOW_STEPS];  //  By branch, stage and side
     flow_post_t posts [FLOW_POSTS];  //  The value of a message is its index
@@ -111,6 +112,9 @@ void flow_call (flow_t *self, stp_command_t command, const stint_item_t *item);
 
 //  Delivers a message from one of `workers`, without a crash.
 void flow_tell (flow_t *self, uint32_t session, const stint_writer_t *message);
+
+//  The same, but the broker may crash before it answers.
+void flow_risk (flow_t *self, uint32_t session, const stint_writer_t *message);
 
 //  The checks: sim_step_flow_judge.c. Check the last answer, which is about this step, and
 //  that the program may go on with a step instead of its rival.

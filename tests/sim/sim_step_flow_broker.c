@@ -56,7 +56,8 @@ s_new_standby (flow_t *self)
     limits.batches = 4 * FLOW_STEPS;
     limits.heartbeat_ms = 1000;
     limits.liveness = 3;
-    limits.heartbeats_max = limits.block = 0;
+    limits.heartbeats_max = 0;
+    limits.block = self->block;
     limits.waiting_max = limits.memory_max = 1 << 26;
     limits.store_max = 0;
     limits.defaults = (record_settings_t){.max_tasks = limits.tasks,
@@ -70,13 +71,16 @@ s_new_standby (flow_t *self)
         s_replay (self, number);
 }
 
+//  Makes up to `most` blocks durable.
+
 static void
-s_commit (flow_t *self)
+s_commit (flow_t *self, uint64_t most)
 {
     core_t *core = self->sim->broker.core;
     stint_bytes_t block;
     core_seal (core, self->sim->broker.now);
-    for (uint64_t number; journal_take (core_journal (core), &number, &block);) {
+    for (uint64_t number;
+         most-- > 0 && journal_take (core_journal (core), &number, &block);) {
         s_store (block);
         self->sim->hash = stint_index_mix (self->sim->hash ^ block.size);
         s_durable = number;
@@ -172,7 +176,9 @@ s_crash (flow_t *self)
     sim_story (self->sim, "broker", 0, "crashes %s its commit",
                commits ? "after" : "before");
     if (commits)
-        s_commit (self);
+        s_commit (self, UINT64_MAX);
+    else if (self->block)
+        s_commit (self, sim_random (&self->chance, 4));
     if (sim_random (&self->chance, 2))
         s_new_standby (self);  //  A restart from the disk
     else
@@ -204,7 +210,7 @@ static void
 s_hear (flow_t *self)
 {
     effects_t *effects = &self->sim->broker.effects;
-    s_commit (self);
+    s_commit (self, UINT64_MAX);
     for (const reply_t *reply = effects->replies; reply < effects->replies + effects->count;
          reply++) {
         for (uint32_t index = 0; reply->command == STP_TASK && index <= FLOW_STEPS;
@@ -234,6 +240,15 @@ void
 flow_tell (flow_t *self, uint32_t session, const stint_writer_t *message)
 {
     s_receive (self, session, message);
+    s_hear (self);
+}
+
+void
+flow_risk (flow_t *self, uint32_t session, const stint_writer_t *message)
+{
+    s_receive (self, session, message);
+    if (sim_random (&self->chance, 2))
+        s_crash (self);
     s_hear (self);
 }
 

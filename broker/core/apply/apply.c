@@ -584,6 +584,7 @@ s_on_ended (core_t *core, const record_done_t *record, uint64_t state)
         if (task->steps)
             apply_no_steps (core, task->id);
         task->steps = false;
+        task->continued = record->continued > 0;
         if (task->meta > 0)
             body_keep_meta (core, task);
         else
@@ -656,6 +657,7 @@ s_on_kept_task (core_t *core, const record_kept_task_t *record)
         apply_rest (core, slot);
     }
     body_restore (core, task, record);
+    task->continued = record->continued > 0;
     if (task->state != STINT_DONE) {
         task->tried |= record->past.size > 0;
         if (!task_past_unpack (&core->past, record->id, record->past))

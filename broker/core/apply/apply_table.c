@@ -74,6 +74,21 @@ s_on_description (core_t *core, const record_description_t *record)
     return NULL;
 }
 
+//  The count has a record of its own, so that older versions can skip it.
+
+static const char *
+s_on_unread (core_t *core, const record_unread_t *record)
+{
+    if (record->group > core->limits.groups)
+        return "it has more groups than limits/groups allows";
+    group_t *group = row_group (core, record->group);
+    groups_ensure (&core->groups, (uint32_t) record->group);
+    group->unread = record->count;
+    group->unread_task = record->id;
+    apply_keep_record (core, &record->head, &group->unread_kept);
+    return NULL;
+}
+
 static const char *
 s_on_group_gone (core_t *core, const record_group_gone_t *record)
 {
@@ -89,6 +104,7 @@ s_on_group_gone (core_t *core, const record_group_gone_t *record)
         return "it removes a group that has batches";
     takes_lose_group (&core->leases, &core->groups, slot);
     apply_drop_record (core, &group->kept);
+    apply_drop_record (core, &group->unread_kept);
     s_drop_description (core, group);
     periods_lose_group (&core->history.periods, &core->groups, slot);
     groups_remove (&core->groups, slot);
@@ -412,6 +428,7 @@ apply_to_table (core_t *core, const record_t *record)
         APPLY_CASE (GROUP, s_on_group);
         APPLY_CASE (GROUP_GONE, s_on_group_gone);
         APPLY_CASE (DESCRIPTION, s_on_description);
+        APPLY_CASE (UNREAD, s_on_unread);
         APPLY_CASE (BATCH, s_on_batch);
         APPLY_CASE (BATCH_GONE, s_on_batch_gone);
         APPLY_CASE (BATCH_ENDED, s_on_batch_ended);

@@ -187,20 +187,29 @@ s_say_undone (core_t *core, const task_t *task)
         ", whose work a clean-up may have undone: retry that task --from a step instead");
 }
 
+//  Answers the RETRY of a task whose steps wait. Returns false for any other request.
+
+static bool
+s_restart (core_t *core, int64_t now, const stint_message_t *message, uint32_t slot,
+           effects_t *out)
+{
+    if (message->command != STP_RETRY || message->name.size > 0)
+        return false;
+    bool restarts = wait_may_restart (core, now, slot);
+    steps_of (&core->steps, message->id)->given = false;
+    if (restarts && wait_restart (core, now, slot))
+        s_accept (out, 1, message->id, EFFECTS_ALL);
+    else if (restarts)
+        effects_full (out, refusal_of_table (STINT_FULL_STEPS));
+    return restarts;
+}
+
 static void
-s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+s_change_one (core_t *core, int64_t now, const stint_message_t *message, uint32_t slot,
+              effects_t *out)
 {
     stp_command_t command = message->command;
-    uint32_t slot = tasks_find (&core->tasks, message->id);
-    if (!slot) {
-        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
-        return;
-    }
     const task_t *task = row_task (core, slot);
-    if (!s_is_in (core, slot, reason_state (message->state))) {
-        s_accept (out, 0, message->id, EFFECTS_ALL);
-        return;
-    }
     s_choice_t any = {.use = message->worker};
     if (!rewind_is_repeated (core, task, any.use))
         any.from = message->name;
@@ -242,6 +251,20 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
     uint64_t count = may ? s_carry_out (core, now, slot, command, &any, out) : 0;
     s_accept (out, count, message->id,
               count > 1 && core->depends.revived.head ? EFFECTS_MORE : EFFECTS_ALL);
+}
+
+static void
+s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *out)
+{
+    uint32_t slot = tasks_find (&core->tasks, message->id);
+    if (!slot) {
+        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
+        return;
+    }
+    if (!s_is_in (core, slot, reason_state (message->state)))
+        s_accept (out, 0, message->id, EFFECTS_ALL);
+    else if (!s_restart (core, now, message, slot, out))
+        s_change_one (core, now, message, slot, out);
 }
 
 //  ---------------------------------------------------------------------------------

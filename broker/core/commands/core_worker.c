@@ -304,6 +304,20 @@ s_expect (const core_t *core, uint32_t slot)
     groups_expect_end (&core->groups, &tasks [next], &tasks [later]);
 }
 
+//  Ends a task with steps, or defers it while its successor has no room.
+
+static void
+s_succeed (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result)
+{
+    successor_t next;
+    const char *lack = successor_plan (&next, core, slot, result.size);
+    if (lack)
+        lease_fail (core, now, slot, LEASE_LATER, 0, stint_bytes_of (lack));
+    else
+        successor_succeed (&next, now, result, recap_make (core, now, &next, result.size));
+    successor_clear (&next);
+}
+
 void
 core_end_attempt (core_t *core, int64_t now, uint32_t slot, const stint_item_t *item)
 {
@@ -313,9 +327,10 @@ core_end_attempt (core_t *core, int64_t now, uint32_t slot, const stint_item_t *
         leave_note_progress (core, task);
     if (task->steps && steps_wait (&core->steps, task->id, task->fence))
         lease_wait (core, now, slot);  //  The program was ended for it, whatever it says
+    else if (item->verdict == 0 && task->steps)
+        s_succeed (core, now, slot, item->body);
     else if (item->verdict == 0)
-        lease_done (core, now, slot, item->body,
-                    recap_make (core, now, task, item->body.size));
+        lease_done (core, now, slot, item->body, (stint_bytes_t){NULL, 0}, false);
     else if (task->steps && fails && leave_note_failure (core, now, task, item->body))
         lease_fail (core, now, slot, LEASE_REFUSED, 0, item->body);
     else {

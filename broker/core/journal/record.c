@@ -441,7 +441,8 @@ record_write_fields (record_t *self, const record_field_t *fields, journal_t *jo
 static bool
 s_write_done (record_done_t *self, journal_t *journal)
 {
-    if (self->at < 0 || self->until < 0 || self->unique.size + self->recap.size > 0)
+    if (self->at < 0 || self->until < 0 || self->unique.size + self->recap.size > 0
+        || self->continued)
         return false;
     size_t bound = ROOM_MIN + self->result.size + self->owner.size;
     stint_writer_t *out = journal_begin (journal, bound);

@@ -18,7 +18,8 @@
     VERSION (36,     196,   16,     3,    23,      "793f34e4")                             \
     VERSION (43,     247,   16,     3,    23,      "1cd8bac2")                             \
     VERSION (49,     276,   16,     4,    23,      "57781c0a")                             \
-    VERSION (50,     282,   16,     4,    23,      "")
+    VERSION (50,     282,   16,     4,    23,      "")                                     \
+    VERSION (51,     288,   16,     4,    23,      "")
 // clang-format on
 
 //  Up to this version, an older broker skips the fields, options and settings that it does
@@ -109,7 +110,8 @@
         FIELD (result, BYTES, ALWAYS, "Its result")                                        \
         FIELD (owner, BYTES, IF_SET (36), "Access key that pushed it")                     \
         FIELD (unique, BYTES, IF_SET (49), "Its unique key")                               \
-        FIELD (recap, BYTES, IF_SET (49), "History of its steps"))                         \
+        FIELD (recap, BYTES, IF_SET (49), "History of its steps")                          \
+        FIELD (continued, NUMBER, IF_SET (51), "1 if it has continued as a new task"))     \
     KIND (FAILED, 6, failed, OPEN, "An attempt failed, was deferred or was lost",          \
         FIELD (id, ID, SUBJECT, "The task")                                                \
         FIELD (fence, NUMBER, ALWAYS, "Fence of the attempt")                              \
@@ -187,7 +189,8 @@
         FIELD (past, BYTES, ALWAYS, "Its failed attempts")                                 \
         FIELD (keep, NUMBER, SINCE (36),                                                   \
                "Milliseconds for which it is kept after its end")                          \
-        FIELD (recap, BYTES, IF_SET (49), "History of its steps"))                         \
+        FIELD (recap, BYTES, IF_SET (49), "History of its steps")                          \
+        FIELD (continued, NUMBER, IF_SET (51), "1 if it has continued as a new task"))     \
     KIND (KEPT_BATCH, 17, kept_batch, OPEN, "A batch was changed or copied forward",       \
         FIELD (batch, ID, SUBJECT, "Number of the batch")                                  \
         FIELD (group, NUMBER, ALWAYS, "Its group")                                         \
@@ -335,13 +338,16 @@
         EITHER (until, (changer), TIME,                                                    \
                 "End of a wait; attempt that changed a checkpoint")                        \
         FIELD (batch, ID, ALWAYS, "Batch of its children; 0: none")                        \
-        EITHER (sum, (failures, behind, start, fatal), NUMBER,                             \
+        EITHER (sum, (failures, behind, start, fatal, creates), NUMBER,                    \
                 "Checksum of its children; failed tries; last outcome before a wait; "     \
-                "hash of a checkpoint at the start; the failure that ended the program")   \
+                "hash of a checkpoint at the start; the failure that ended the program; "  \
+                "1 if the sender of a message would create the task")                      \
         FIELD (name, BYTES, ALWAYS, "Its name")                                            \
-        EITHER (awaited, (unique), BYTES,                                                  \
-                "Message that it waits for; unique key of a message")                      \
-        FIELD (value, BYTES, ALWAYS, "Its result, or the message"))                        \
+        EITHER (awaited, (unique, owner), BYTES,                                           \
+                "Message that it waits for; unique key of a message; access key that "     \
+                "owns the successor")                                                      \
+        FIELD (value, BYTES, ALWAYS, "Its result, or the message")                         \
+        FIELD (note, NUMBER, IF_SET (51), "1 for a note about successors"))                \
     KIND (STEPS_GONE, 39, steps_gone, REFUSE (STEP, ""), "Steps of a task were deleted",   \
         FIELD (id, ID, SUBJECT, "The task")                                                \
         FIELD (from, NUMBER, ALWAYS, "Without a name: all steps from this number on")      \
@@ -420,7 +426,12 @@
         FIELD (fence, NUMBER, SUBJECT, "Fences went on above this one")                    \
         FIELD (epoch, NUMBER, ALWAYS, "Epoch in which it happened")                        \
         FIELD (at, TIME, ALWAYS, "When it happened")                                       \
-        FIELD (first_id, ID, ALWAYS, "First task id after it"))
+        FIELD (first_id, ID, ALWAYS, "First task id after it"))                            \
+    KIND (UNREAD, 51, unread, WRAP,                                                        \
+          "A task ended with unread messages, or their count was copied forward",          \
+        FIELD (group, NUMBER, SUBJECT, "Its group")                                        \
+        FIELD (count, NUMBER, ALWAYS, "All such messages of the group so far")             \
+        FIELD (id, ID, ALWAYS, "The task"))
 
 //  ROW (encoding, type of the member, stored form).
 

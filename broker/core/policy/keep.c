@@ -57,6 +57,7 @@ s_describe (const core_t *core, uint32_t slot)
     record.until = task->until;
     record.state = task->state;
     record.blame = task->blame;
+    record.continued = task->continued;
     if (task_ended (task->state)) {
         record.position = task->holder;
         record.keep = (uint64_t) task->kept_for * TASK_KEPT_MS;
@@ -173,6 +174,19 @@ s_keep_description (const s_keeper_t *self, record_description_t record)
         apply_now (self->core, &record.head);
 }
 
+//  Writes the count of a group's unread messages again, if its last record lies in the
+//  block.
+
+static void
+s_keep_unread (const s_keeper_t *self, uint64_t slot)
+{
+    const group_t *group = row_group (self->core, slot);
+    if (group->unread_kept.block == self->number)
+        apply_now (self->core, &RECORD (UNREAD, .group = slot, .count = group->unread,
+                                        .id = group->unread_task)
+                                    .head);
+}
+
 //  Writes the record of a reserved key again, if the key still has this record.
 
 static void
@@ -221,6 +235,9 @@ s_keep (s_keeper_t *self, record_any_t *record)
             break;
         case RECORD_DESCRIPTION:
             s_keep_description (self, record->description);
+            break;
+        case RECORD_UNREAD:
+            s_keep_unread (self, record->unread.group);
             break;
         case RECORD_UNIQUE:
             s_keep_reserved (self, &record->head, record->unique.group,

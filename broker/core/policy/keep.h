@@ -35,7 +35,7 @@
 void keep_records (core_t *core, uint64_t number);
 
 //  Writes the full records of tasks again if their payload or result lies in this block,
-//  and likewise steps, reserved keys and the descriptions of groups.
+//  and likewise steps, reserved keys, and the descriptions and unread counts of groups.
 //  `fetch` loads bytes of other blocks that are not in memory.
 void keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
                  void *argument);

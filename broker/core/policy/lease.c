@@ -158,13 +158,20 @@ s_ending (core_t *core, int64_t now, const task_t *task, size_t bytes, int64_t *
 }
 
 //  Records the end of an attempt or a task, and the end of its batch if the task was the
-//  last one. No child outlives its parent.
+//  last one. No child outlives its parent. After a success, the caller counts the unread
+//  messages, because a successor may get them.
 
 static void
 s_end (core_t *core, int64_t now, const task_t *task, record_t *record)
 {
     uint32_t batch = task->batch;
+    bool counts = task->steps && record->kind != RECORD_DONE;
+    uint32_t unread = counts ? steps_unread (&core->steps, task->id) : 0;
+    if (unread > 0)
+        record_reserve (record, core->journal, RECORD_FIELDS_MAX);
     apply_now (core, record);
+    if (unread > 0 && task_ended (task->state))
+        unread_count (core, task, unread);
     if (batch && row_batch (core, batch)->flags & BATCH_SEALED) {
         dependency_batch_ended (core, batch);
         wait_batch_ended (core, now, batch);
@@ -209,18 +216,19 @@ s_reserve_unique_key (core_t *core, int64_t now, const task_t *task, uint64_t by
 
 void
 lease_done (core_t *core, int64_t now, uint32_t slot, stint_bytes_t result,
-            stint_bytes_t recap)
+            stint_bytes_t recap, bool continues)
 {
     const task_t *task = row_task (core, slot);
     if (task->steps)  //  The record of a success deletes the steps
         children_cancel_all (core, task->id);
-    if (task->kind)
+    if (task->kind && !continues)
         s_reserve_unique_key (core, now, task, result.size + recap.size);
     record_done_t record = RECORD (DONE, KEEP_TASK (core, task));
     record.result = result;
     record.owner = kinds_terms (&core->groups.kinds, task->kind)->by;
     record.unique = kinds_unique (&core->groups.kinds, task);
     record.recap = recap;
+    record.continued = continues;
     s_ending (core, now, task, result.size + recap.size, &record.until, &record.position);
     if (task->holder)
         row_session (core, task->holder)->done++;

@@ -36,9 +36,10 @@ uint64_t lease_time_limit (const groups_t *groups, const task_t *task);
 //  Adds the reply that gives the running attempt of a task to a session.
 reply_t *lease_tell (const core_t *core, uint32_t task, uint32_t session, effects_t *out);
 
-//  Ends an attempt with success. Copies the recap (steps/recap.h), which may be empty.
+//  Ends an attempt with success. Copies the recap (steps/recap.h), which may be empty. A
+//  task that `continues` as a new one does not reserve its unique key.
 void lease_done (core_t *core, int64_t now, uint32_t task, stint_bytes_t result,
-                 stint_bytes_t recap);
+                 stint_bytes_t recap, bool continues);
 
 //  Ends an attempt without success. The task is retried after its back-off, or after
 //  delay_ms if that is not zero, or is dead. The error text is cut at STINT_ERROR_MAX.

@@ -209,16 +209,22 @@ unique_key_task (const core_t *core, const right_t *asker, uint32_t group,
 
 //  The stored reason of a cancellation is the only record of a replacement.
 
+static bool
+s_is_replaced (const core_t *core, const task_t *task)
+{
+    if (task->state != STINT_CANCELLED)
+        return false;
+    stint_bytes_t reason = task_bytes (core, task->result);
+    size_t size = strlen (STINT_REPLACED_BY);
+    return reason.size >= size && memcmp (reason.data, STINT_REPLACED_BY, size) == 0;
+}
+
 uint32_t
 unique_key_successor (const core_t *core, const right_t *asker, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
     stint_bytes_t key = kinds_unique (&core->groups.kinds, task);
-    if (task->state != STINT_CANCELLED || key.size == 0)
-        return slot;
-    stint_bytes_t reason = task_bytes (core, task->result);
-    size_t size = strlen (STINT_REPLACED_BY);
-    if (reason.size < size || memcmp (reason.data, STINT_REPLACED_BY, size) != 0)
+    if (key.size == 0 || (!task->continued && !s_is_replaced (core, task)))
         return slot;
     uint64_t id = unique_key_task (core, asker, task->group, key);
     return id ? tasks_find (&core->tasks, id) : slot;

@@ -41,7 +41,7 @@ void unique_key_answer (core_t *core, const unique_key_t *self, int64_t now,
                         const stint_message_t *message, refusal_t full, effects_t *out);
 
 //  Returns the slot of the task that has the unique key of a task now, if a push has
-//  replaced that task; otherwise returns `slot`.
+//  replaced that task, or it has continued as a new one; otherwise returns `slot`.
 uint32_t unique_key_successor (const core_t *core, const right_t *asker, uint32_t slot);
 
 //  Cancels the task that a push of `bytes` bytes replaces. The end of the replaced task and

@@ -156,6 +156,9 @@
     NUMBER (old_program_task, found->lingering,                                            \
             "a task whose old program has been awaited for over a minute; 0: none "        \
             "visible to the access key")                                                   \
+    NUMBER (unread_task, found->unread,                                                    \
+            "latest task that ended with unread messages, while it is kept; 0: none "      \
+            "visible to the access key")                                                   \
     NUMBER (denied_task, found->denied,                                                    \
             "latest unfinished task that was denied permission to record steps; 0: none "  \
             "visible to the access key")

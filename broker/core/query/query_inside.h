@@ -99,6 +99,7 @@ typedef struct {
     uint64_t renamed;    //  Number of a task whose step may have been renamed; 0: none
     uint64_t undecided;  //  Number of a task that undecided.h describes; 0: none
     uint64_t lingering;  //  Number of a task whose old program holds others up; 0: none
+    uint64_t unread;     //  Number of a task that has ended with unread messages; 0: none
 } query_waits_t;
 
 //  Find these tasks, and write the members above, like the two functions before.

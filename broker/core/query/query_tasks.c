@@ -196,6 +196,9 @@ query_task (core_t *core, uint32_t slot, bool past, int64_t now)
         query_number (out, FIELD_KILLS, task->blame - 1u);
     if (steps)
         query_number (out, FIELD_LAST_STEP, steps);
+    uint32_t unread = past ? steps_unread (&core->steps, task->id) : 0;
+    if (unread > 0)
+        query_number (out, FIELD_UNREAD, unread);
     query_number (out, FIELD_FENCE, task->fence);
     query_number (out, FIELD_BATCH, task->batch ? row_batch (core, task->batch)->id : 0);
     query_number (out, FIELD_NUMBER, task->number);

@@ -60,27 +60,29 @@ typedef struct {
     int64_t served_at;     //  Without workers: when the last one was heard
     char served_by [STINT_GROUP_MAX + 1];  //  Name of the last one; empty: none
     METRICS_OF_GROUP (GROUP_METRIC)
-    streak_t streak;            //  Attempts of which nearly all have failed
-    group_full_t full;          //  The last task that was refused for lack of room
-    histogram_t waited;         //  How long tasks could start until they did, in ms
-    histogram_t ran;            //  How long attempts ran, in ms
-    usual_t usual;              //  How long the last successful attempts ran
-    uint32_t longest;           //  Slot of the task that has run longest: see query.c
-    uint64_t longest_fence;     //  Fence of its attempt
-    uint64_t named;             //  First task of the last push that depends on the group
-    uint64_t denied;            //  Last task whose program may not record steps; 0: none
-    uint32_t skipped;           //  Slot of the step that an attempt has skipped last
-    group_note_t note;          //  User that paused or drained the group, and the reason
-    rate_t bucket;              //  Token bucket of the group's rate limit
-    bool rated;                 //  The group or its keys have a rate limit
-    task_list_t suspects;       //  Ready tasks that must run alone
-    stint_node_t suspect_node;  //  Link in the list of groups with suspects
-    task_list_t retries;        //  Delayed tasks that wait for the retry budget
-    stint_node_t retry_node;    //  Link in the list of groups with waiting retries
-    int64_t budget_at;          //  When the last retry was paid from the budget
-    uint32_t budget;            //  Retry budget: see budget.h
-    uint32_t reserved;          //  Session last reserved for suspects
-    bool used;                  //  The slot is in use
+    streak_t streak;              //  Attempts of which nearly all have failed
+    group_full_t full;            //  The last task that was refused for lack of room
+    histogram_t waited;           //  How long tasks could start until they did, in ms
+    histogram_t ran;              //  How long attempts ran, in ms
+    usual_t usual;                //  How long the last successful attempts ran
+    uint32_t longest;             //  Slot of the task that has run longest: see query.c
+    uint64_t longest_fence;       //  Fence of its attempt
+    uint64_t named;               //  First task of the last push that depends on the group
+    uint64_t denied;              //  Last task whose program may not record steps; 0: none
+    uint64_t unread_task;         //  Last task that has ended with unread messages; 0: none
+    journal_place_t unread_kept;  //  Location of the record with `unread`
+    uint32_t skipped;             //  Slot of the step that an attempt has skipped last
+    group_note_t note;            //  User that paused or drained the group, and the reason
+    rate_t bucket;                //  Token bucket of the group's rate limit
+    bool rated;                   //  The group or its keys have a rate limit
+    task_list_t suspects;         //  Ready tasks that must run alone
+    stint_node_t suspect_node;    //  Link in the list of groups with suspects
+    task_list_t retries;          //  Delayed tasks that wait for the retry budget
+    stint_node_t retry_node;      //  Link in the list of groups with waiting retries
+    int64_t budget_at;            //  When the last retry was paid from the budget
+    uint32_t budget;              //  Retry budget: see budget.h
+    uint32_t reserved;            //  Session last reserved for suspects
+    bool used;                    //  The slot is in use
 } group_t;
 
 STINT_LIST_DEFINE (group_kept, group_t, kept_node);

@@ -40,22 +40,23 @@ typedef struct {
                       //  not reconnected, or with a timed lease. Ended task: place among
                       //  the ended tasks of its batch. Set aside: 1 when it goes before
                       //  untried tasks
-    uint16_t attempts;  //  Attempts begun
-    uint16_t failures;  //  Attempts that count as failures
-    uint16_t lost;      //  Attempts that were lost with their worker
-    uint8_t state : 4;  //  State, a stint_state_t
-    bool steps : 1;     //  The task has steps: see steps/state.h
-    bool watched : 1;   //  A client waits for the end of the task
-    bool tried : 1;     //  The task has failed attempts: see task_past.h
-    bool waits : 1;     //  The task has dependencies, ended ones included
-    bool apart : 1;     //  The task is a suspect in no lane (ready), or waits for the
-                        //  retry budget in no heap (delayed)
-    uint8_t blame : 4;  //  0: no suspect; otherwise 1 and the number of workers that the
-                        //  task killed: see quarantine.h
-    bool recap : 1;     //  The task is done, and has a recap: see steps/recap.h
-    bool timed : 1;     //  The running or last attempt has a timed lease: see
-                        //  leases/state.h
-    uint32_t kind;      //  Slot of the kind, which has the task's terms; 0: none
+    uint16_t attempts;   //  Attempts begun
+    uint16_t failures;   //  Attempts that count as failures
+    uint16_t lost;       //  Attempts that were lost with their worker
+    uint8_t state : 4;   //  State, a stint_state_t
+    bool steps : 1;      //  The task has steps: see steps/state.h
+    bool watched : 1;    //  A client waits for the end of the task
+    bool tried : 1;      //  The task has failed attempts: see task_past.h
+    bool waits : 1;      //  The task has dependencies, ended ones included
+    bool apart : 1;      //  The task is a suspect in no lane (ready), or waits for the
+                         //  retry budget in no heap (delayed)
+    uint8_t blame : 4;   //  0: no suspect; otherwise 1 and the number of workers that the
+                         //  task killed: see quarantine.h
+    bool recap : 1;      //  The task is done, and has a recap: see steps/recap.h
+    bool timed : 1;      //  The running or last attempt has a timed lease: see
+                         //  leases/state.h
+    bool continued : 1;  //  The task is done, and has continued as a new one
+    uint32_t kind;       //  Slot of the kind, which has the task's terms; 0: none
     union {
         uint32_t due_place;  //  Index in the heap of expiry times and deadlines
         uint32_t kept_for;   //  Retention of an ended task, in units of TASK_KEPT_MS; 0:

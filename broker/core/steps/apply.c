@@ -103,8 +103,8 @@ apply_step (core_t *core, const record_step_t *record)
     return NULL;
 }
 
-//  Deletes what a list has from a number on, and steps without a record; but messages and
-//  the mark of a clean-up only with all else.
+//  Deletes what a list has from a number on, and steps without a record; but messages,
+//  notes and the mark of a clean-up only with all else.
 
 static void
 s_remove_from (core_t *core, uint32_t slot, uint64_t number)
@@ -113,7 +113,7 @@ s_remove_from (core_t *core, uint32_t slot, uint64_t number)
     while (slot) {
         uint32_t next = pool [slot].node.next;
         bool later = pool [slot].number >= number && pool [slot].kind != STEP_MESSAGE
-                     && pool [slot].kind != STEP_CLEANED;
+                     && pool [slot].kind != STEP_CLEANED && pool [slot].kind != STEP_NOTE;
         if (number == 0 || later || pool [slot].kind == STEP_ASKED)
             s_remove (core, slot);
         slot = next;

@@ -265,6 +265,7 @@ s_give (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         if (waits && known && leave_is_suspended (core, task) && !checkpoint)
             leave_suspend (core, now, task, now);
         s_record (core, now, ask, checkpoint ? STEP_CHECKPOINT : STEP_RESULT);
+        steps_of (&core->steps, ask->id)->given = true;
         if (waits)
             wait_renew (core, now, ask->task);
         effects_accept (out);
@@ -300,6 +301,7 @@ static const struct {
     {"spawn", ask_children, BY_NEW_PROGRAM},
     {"abandon", ask_abandon, BY_NEW_PROGRAM},
     {"suspend", ask_suspend, BY_NEW_PROGRAM},
+    {"continue", ask_continue, BY_NEW_PROGRAM},
     {"give", s_give, BY_PERSON},
     {"send", ask_send, BY_PERSON},
 };

@@ -27,7 +27,7 @@ s_read_fields (stint_reader_t *reader, step_ask_t *ask)
         {"task", NULL, &ask->key},    {"sum", &ask->sum, NULL},
         {"until", &ask->until, NULL}, {"try", &ask->try, NULL},
         {"name", NULL, &ask->name},   {"first", NULL, NULL},
-        {"after", &ask->after, NULL},
+        {"after", &ask->after, NULL}, {"create", &ask->create, NULL},
     };
     for (uint32_t pairs = stint_read_map (reader); pairs > 0 && !reader->bad; pairs--) {
         stint_bytes_t name = stint_read_bytes (reader);
@@ -63,7 +63,7 @@ ask_read (const core_t *core, const right_t *asker, stint_message_t *message,
           step_ask_t *ask)
 {
     *ask = (step_ask_t){.id = message->id, .use = message->worker, .try = 1};
-    ask->delay = ask->until = ask->after = UINT64_MAX;
+    ask->delay = ask->until = ask->after = ask->create = UINT64_MAX;
     ask->group = message->group;
     stint_reader_t reader = stint_reader_of (message->fields);
     if (message->fields.size > 0 && (!s_read_fields (&reader, ask) || ask->name.size > 0))

@@ -26,6 +26,7 @@ typedef struct {
     stint_bytes_t zone;    //  `wait`: its time zone
     stint_bytes_t rule;    //  `wait`: rule of a time zone that is given by name
     stint_bytes_t unique;  //  `send`: unique key of the message
+    uint64_t create;       //  `send`: bytes of a payload behind the value, or UINT64_MAX
     uint64_t until;        //  `watch`: milliseconds since 1970, or UINT64_MAX
     stint_bytes_t cases;   //  `watch`: packed array of the cases of `first`
     uint64_t after;        //  `watch`: last outcome that the program has got, or UINT64_MAX
@@ -72,8 +73,9 @@ bool ask_enter (core_t *core, step_ask_t *ask, effects_t *out);
 //  An operation. It answers or refuses the message.
 typedef void (ask_fn) (core_t *core, int64_t now, step_ask_t *ask, effects_t *out);
 
-//  The operations of commands_wait.c and of commands_children.c.
-ask_fn ask_wait, ask_watch, ask_abandon, ask_suspend, ask_send;
+//  The operations of commands_wait.c, commands_message.c and commands_children.c.
+ask_fn ask_wait, ask_watch, ask_abandon, ask_suspend;
+ask_fn ask_send, ask_continue;
 ask_fn ask_children, ask_join;
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/query/query_inside.h"
+#include "broker/core/query/query_write.h"
 #include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy_recap.h"
 
@@ -36,11 +37,27 @@ s_write_steps (core_t *core, int64_t now, uint64_t task, uint32_t last, stint_wr
     }
 }
 
-stint_bytes_t
-recap_make (core_t *core, int64_t now, const task_t *task, size_t result_bytes)
+//  Writes what has become of the messages.
+
+static void
+s_write_messages (const successor_t *next, stint_writer_t *out)
 {
+    if (next->id)
+        query_number (out, FIELD_SUCCESSOR, next->id);
+    if (next->unread > 0)
+        query_number (out, FIELD_UNREAD, next->unread);
+    if (next->received.size > 0) {
+        stint_write_text (out, RECAP_RECEIVED);
+        stint_write_bytes (out, next->received);
+    }
+}
+
+stint_bytes_t
+recap_make (core_t *core, int64_t now, const successor_t *next, size_t result_bytes)
+{
+    const task_t *task = next->task;
     const stint_bytes_t none = {NULL, 0};
-    uint32_t last = task->steps ? steps_next (&core->steps, task->id) - 1 : 0;
+    uint32_t last = steps_next (&core->steps, task->id) - 1;
     if (last == 0 || disk_is_stalled (core))  //  Reading from the disk would block
         return none;
     journal_place_t payload = task_payload (task);
@@ -57,6 +74,7 @@ recap_make (core_t *core, int64_t now, const task_t *task, size_t result_bytes)
     stint_write_bytes (out, stint_text_head (task_bytes (core, failure), RECAP_FAILURE));
     size_t map = stint_write_map_open (out);
     query_past (out, task_past_find (&core->past, task->id), now);
+    s_write_messages (next, out);
     stint_write_map_close (out, map);
     s_write_steps (core, now, task->id, last, out);
     bool fits = out->size <= recap_budget (core)

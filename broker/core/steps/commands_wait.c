@@ -1,4 +1,4 @@
-//  steps/commands_wait: operations that wait for a time or a message, or send one
+//  steps/commands_wait: operations that wait for a time or a message
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  After `wait`, the attempt ends, and the broker starts the task again when all its waits
@@ -8,15 +8,8 @@
 
 #include "broker/core/steps/commands_ask.h"
 
-#include "broker/core/apply/apply.h"
-#include "broker/core/policy/memory_budget.h"
-#include "broker/core/policy/quota.h"
-#include "broker/core/policy/token.h"
 #include "broker/core/schedules/state.h"
 #include "broker/core/steps/policy.h"
-
-#define MESSAGE_MAX ((size_t) 1 << 20)  //  Most bytes of a message
-#define WAKING_MAX 1024  //  Most bytes of one that wakes a task of a key without room
 
 //  Decides when a new wait ends without a message. Returns null, or an error message.
 
@@ -278,104 +271,4 @@ ask_suspend (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
         ask_tell (core, ask, STINT_DELAYED, out);
     else
         effects_full (out, refusal_of_table (STINT_FULL_STEPS));
-}
-
-//  ---------------------------------------------------------------------------------
-//  Messages
-
-//  Returns null when a task accepts a message, or an error message.
-
-static const char *
-s_refusal (const core_t *core, const step_ask_t *ask)
-{
-    const step_task_t *entry = steps_of (&core->steps, ask->id);
-    if (ask->value.size > MESSAGE_MAX)
-        return "a message has at most 1 MiB: send the name of a file";
-    if (ask->unique.size > STINT_GROUP_MAX)
-        return "the unique key of a message has at most 64 bytes";
-    if (entry->open.count >= STEPS_MESSAGES + STEPS_OPEN)
-        return "1000 messages wait at the task already";
-    return NULL;
-}
-
-//  Returns true for a small message that a task waits for. A key whose tasks all wait could
-//  never make room without it.
-
-static bool
-s_wakes (const core_t *core, int64_t now, const step_ask_t *ask)
-{
-    if (ask->value.size > WAKING_MAX || !wait_holds (core, ask->task)
-        || steps_message (&core->steps, ask->id, ask->name))
-        return false;
-    const step_t *wait = NULL;
-    while ((wait = wait_next (core, now, ask->task, wait))) {
-        stint_bytes_t names = step_awaited (core, wait);
-        while (names.data && names.size > 0) {
-            stint_bytes_t name = step_split (&names, ' ');
-            if (name.size == ask->name.size
-                && memcmp (name.data, ask->name.data, name.size) == 0)
-                return true;
-        }
-    }
-    return false;
-}
-
-static bool
-s_exceeds_quota (const core_t *core, int64_t now, const step_ask_t *ask,
-                 const record_step_t *record, effects_t *out)
-{
-    return out->asker && out->asker->max_bytes
-           && quota_refuse_step (core, row_task (core, ask->task),
-                                 ask->name.size + record->unique.size + ask->value.size, 0,
-                                 !s_wakes (core, now, ask), out);
-}
-
-//  Returns true if the task has had the message of a record. Otherwise limits the unique
-//  key of the record to the sender, in `scoped`. Older brokers store unique keys as they
-//  were sent, and so does a cluster in which such a broker can still become the leader.
-
-static bool
-s_is_repeated (const core_t *core, const right_t *asker, record_step_t *record,
-               token_t *scoped)
-{
-    if (steps_find_record (&core->steps, record))
-        return true;
-    if (!core_may_write (core, RECORD_TOKEN))
-        return false;
-    record->unique = token_of_message (scoped, asker, record->unique);
-    return steps_find_record (&core->steps, record) != 0;
-}
-
-void
-ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
-{
-    const task_t *task = row_task (core, ask->task);
-    const char *fault = s_refusal (core, ask);
-    token_t scoped;
-    record_step_t record = RECORD (STEP, .id = ask->id, .kind = STEP_MESSAGE);
-    record.unique = ask->unique;
-    record.keyed = ask->unique.size > 0;
-    record.number = steps_next (&core->steps, ask->id);
-    record.at = now;
-    record.name = ask->name;
-    record.value = ask->value;
-    if (task->state == STINT_DONE || task->state == STINT_CANCELLED)
-        effects_refuse (out, STINT_ERROR_TASK_ENDED,
-                        "the task has ended, and takes no messages");
-    else if (fault)
-        effects_refuse (out, STINT_ERROR_INVALID_VALUE, fault);
-    else if (ask->unique.size > 0 && s_is_repeated (core, out->asker, &record, &scoped))
-        effects_accept (out)->state = EFFECTS_FOUND;
-    else if (s_exceeds_quota (core, now, ask, &record, out))
-        return;
-    else if (!memory_budget_has (core, MEMORY_FOR_FIRST_STEP))
-        effects_full (out, refusal_of_table (STINT_FULL_MEMORY));
-    else if (!steps_ensure_record (&core->steps, &record))
-        effects_full (out, refusal_of_table (STINT_FULL_STEPS));
-    else {
-        apply_now (core, &record.head);
-        if (wait_holds (core, ask->task))
-            wait_renew (core, now, ask->task);
-        effects_accept (out);
-    }
 }

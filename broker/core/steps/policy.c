@@ -282,6 +282,24 @@ wait_renew (core_t *core, int64_t now, uint32_t slot)
     s_wait_tally (core, now, slot);
 }
 
+bool
+wait_may_restart (const core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    return wait_holds (core, slot) && task->until > now
+           && !steps_of (&core->steps, task->id)->given
+           && core_may_write (core, RECORD_MANY_NEEDS);
+}
+
+bool
+wait_restart (core_t *core, int64_t now, uint32_t slot)
+{
+    if (!leave_suspend (core, now, row_task (core, slot), now))
+        return false;
+    wait_renew (core, now, slot);
+    return true;
+}
+
 //  Records when the children of a watched step have ended, for its place among other waits.
 
 static void
@@ -325,6 +343,17 @@ wait_recovered (core_t *core, int64_t now)
         else if (task_ended (task->state))
             children_cancel_all (core, task->id);
     }
+}
+
+//  ---------------------------------------------------------------------------------
+//  Unread messages
+
+void
+unread_count (core_t *core, const task_t *task, uint32_t count)
+{
+    record_unread_t record = RECORD (UNREAD, .group = task->group, .id = task->id);
+    record.count = row_group (core, task->group)->unread + count;
+    apply_now (core, &record.head);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -70,6 +70,14 @@ bool wait_holds (const core_t *core, uint32_t task);
 //  its attempt if it is running.
 void wait_renew (core_t *core, int64_t now, uint32_t task);
 
+//  Returns true when a RETRY starts a waiting task again, so that new code can drop a wait.
+//  The RETRY that follows `give` does not: further results could not be given meanwhile.
+bool wait_may_restart (const core_t *core, int64_t now, uint32_t task);
+
+//  Starts such a task now. Its waits keep their times. Returns false if the table of steps
+//  is full.
+bool wait_restart (core_t *core, int64_t now, uint32_t task);
+
 //  Lets the task go on whose step waits for the end of a batch.
 void wait_batch_ended (core_t *core, int64_t now, uint32_t batch);
 
@@ -77,6 +85,12 @@ void wait_batch_ended (core_t *core, int64_t now, uint32_t batch);
 //  message, but not when the task is started; or the end of a task, but not of its
 //  children.
 void wait_recovered (core_t *core, int64_t now);
+
+//  ---------------------------------------------------------------------------------
+//  Unread messages
+
+//  Adds messages that an ended task has not read to the count of its group.
+void unread_count (core_t *core, const task_t *task, uint32_t count);
 
 //  ---------------------------------------------------------------------------------
 //  The end of a program

@@ -20,7 +20,8 @@ step_import_takes (uint64_t kind)
 {
     if (kind == STEP_ASKED || kind == STEP_CHILDREN || kind >= STEP_KINDS)
         return false;
-    return step_is_own ((uint8_t) kind) || kind == STEP_MESSAGE || kind == STEP_TAKEN;
+    return step_is_own ((uint8_t) kind) || kind == STEP_MESSAGE || kind == STEP_TAKEN
+           || kind == STEP_NOTE;
 }
 
 typedef struct {
@@ -60,6 +61,7 @@ s_next (s_rows_t *rows, record_step_t *record)
     uint32_t values = stint_read_array (reader);
     *record = RECORD (STEP, .fence = FOREIGN_FENCE);
     record->kind = stint_read_number (reader);
+    record->note = record->kind == STEP_NOTE;
     record->number = stint_read_number (reader);
     record->use = stint_read_number (reader) > 0;
     record->at = s_read_time (rows);
@@ -127,7 +129,10 @@ step_import_push (core_t *core, record_pushed_t *push, const step_import_t *step
         s_rows_t rows = s_open (core, push->tasks [index].steps);
         for (record_step_t record; s_next (&rows, &record);) {
             record.id = push->id + index;
-            if (!steps_find_record (&core->steps, &record))
+            if (record.note)  //  A client must not choose the owner of a task
+                record.owner = push->terms.by;
+            if (!steps_find_record (&core->steps, &record)
+                && core_may_write (core, record_needs (&record.head)))
                 apply_now (core, &record.head);
         }
     }

@@ -48,7 +48,7 @@ s_add (const core_t *core, uint32_t slot, uint64_t after, s_page_t *page)
         const step_t *step = steps_row (&core->steps, slot);
         if (step->kind != STEP_ASKED && step->kind != STEP_TAKEN
             && step->kind != STEP_DECIDED && step->kind != STEP_LEFT
-            && step->number > after)
+            && step->kind != STEP_NOTE && step->number > after)
             s_insert (page, step);
         slot = step->node.next;
     }
@@ -116,8 +116,8 @@ s_write (core_t *core, const right_t *asker, const task_t *task, const step_t *s
          int64_t now)
 {
     static const char *const kinds [STEP_KINDS] = {
-        "",         "step",    "checkpoint", "begun",  "waits", "message", "",
-        "children", "cleanup", "",           "failed", "waits", "retries", ""};
+        "",        "step", "checkpoint", "begun", "waits",   "message", "", "children",
+        "cleanup", "",     "failed",     "waits", "retries", "",        ""};
     bool waits = step_waits (step) || step->kind == STEP_WATCHED;
     bool valued = step->kind != STEP_WATCHED || step->of_batch;
     stint_writer_t *out = &core->state;
@@ -218,7 +218,10 @@ s_troubles (const core_t *core, const right_t *asker, uint32_t group, int64_t no
     uint32_t undecided = undecided_next (core, group, 0);
     while (undecided && !scope_task (core, asker, undecided))
         undecided = undecided_next (core, group, undecided);
+    uint32_t unread = row->unread_task ? tasks_find (&core->tasks, row->unread_task) : 0;
     return (query_waits_t){
+        .unread =
+            task_ended (row_task (core, unread)->state) ? s_shown (core, asker, unread) : 0,
         .undecided = s_shown (core, asker, undecided),
         .lingering = s_shown (core, asker, revoke_lingering (core, now, group)),
         .denied =
@@ -254,7 +257,7 @@ void
 query_write_waits (const query_waits_t *found, stint_writer_t *out)
 {
     bool any = found->count > 0 || found->denied || found->renamed || found->undecided
-               || found->lingering;
+               || found->lingering || found->unread;
     if (any) {
         QUERY_WRITE (FIELDS_OF_WAITS)
     }

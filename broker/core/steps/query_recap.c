@@ -48,6 +48,22 @@ s_copy_row (stint_reader_t *reader, uint64_t age_ms, stint_writer_t *out)
     stint_write_map_close (out, map);
 }
 
+static void
+s_copy_number (stint_reader_t map, const char *name, stint_writer_t *out)
+{
+    if (stint_read_find (&map, name))
+        query_number (out, name, stint_read_number (&map));
+}
+
+stint_bytes_t
+query_recap_received (const core_t *core, const task_t *task)
+{
+    stint_reader_t reader = s_open (core, recaps_of (&core->recaps, task));
+    stint_read_skip (&reader);  //  The failure
+    return stint_read_find (&reader, RECAP_RECEIVED) ? stint_read_bytes (&reader)
+                                                     : (stint_bytes_t){NULL, 0};
+}
+
 void
 query_recap_task (core_t *core, const recap_t *recap, bool past, int64_t now)
 {
@@ -61,6 +77,8 @@ query_recap_task (core_t *core, const recap_t *recap, bool past, int64_t now)
         stint_write_text (out, FIELD_FAILURE);
         stint_write_bytes (out, failure);
     }
+    s_copy_number (reader, FIELD_SUCCESSOR, out);
+    s_copy_number (reader, FIELD_UNREAD, out);
     uint32_t count = stint_read_find (&reader, FIELD_PAST) ? stint_read_array (&reader) : 0;
     if (count == 0 || count > TASK_PAST_LAST)
         return;

@@ -9,7 +9,7 @@
 //
 //      the time of the success, and the number of the last step
 //      the payload, and the text of the last failure
-//      a map, with `past` if attempts have failed
+//      a map, which can have `past`, `successor`, `unread` and RECAP_RECEIVED
 //      a map for each step
 //
 //  The maps are those of QUERY (PROTOCOL.md) at the time of the success.
@@ -20,9 +20,10 @@
 #include "broker/core/state/task.h"
 #include "common/containers/stint_table.h"
 
-#define RECAP_STEPS 1000                   //  Most steps of a recap
-#define RECAP_PAYLOAD (64u << 10)          //  Largest payload that it keeps
-#define RECAP_FAILURE (4u << 10)           //  Most bytes of its failure
+#define RECAP_RECEIVED "received"  //  Its member with `received` of policy_successor.h
+#define RECAP_STEPS 1000           //  Most steps of a recap
+#define RECAP_PAYLOAD (64u << 10)  //  Largest payload that it keeps
+#define RECAP_FAILURE (4u << 10)   //  Most bytes of its failure
 #define RECAPS_BYTES ((uint64_t) 1 << 30)  //  Most bytes of all recaps
 
 typedef struct {

@@ -12,7 +12,8 @@ enum {
     OF_STEP,
     OF_MESSAGE,
     OF_UNIQUE,
-    OF_NUMBER
+    OF_NUMBER,
+    OF_NOTE
 };
 
 #define LEFT_NAME "left"  //  Identifies the only STEP_LEFT of a task
@@ -38,7 +39,7 @@ steps_clear (steps_t *self)
 static uint64_t
 s_key (const steps_t *self, uint64_t task, uint64_t kind, stint_bytes_t name)
 {
-    uint64_t salt = stint_index_mix (self->salt ^ task << 2 ^ kind);
+    uint64_t salt = stint_index_mix (self->salt ^ task << 3 ^ kind);
     return stint_index_text (name.data, name.size, salt) | 1;
 }
 
@@ -51,6 +52,8 @@ s_key_of (const steps_t *self, const record_step_t *record)
         return s_key (self, record->id, OF_NUMBER, stint_bytes_of (""));
     if (kind == STEP_LEFT)
         return s_key (self, record->id, OF_NUMBER, stint_bytes_of (LEFT_NAME));
+    if (kind == STEP_NOTE)
+        return s_key (self, record->id, OF_NOTE, record->name);
     if (kind != STEP_MESSAGE && kind != STEP_TAKEN)
         return s_key (self, record->id, OF_STEP, record->name);
     return record->unique.size > 0 ? s_key (self, record->id, OF_UNIQUE, record->unique)
@@ -120,7 +123,8 @@ steps_use (steps_t *self, uint32_t slot, uint64_t use, uint64_t fence)
 {
     step_t *step = &self->steps.pool [slot];
     step_task_t *entry = &self->tasks.pool [step->owner];
-    entry->left -= step->place.block && step->fence != fence && entry->left > 0;
+    entry->left -= step->place.block && step->kind != STEP_NOTE && step->fence != fence
+                   && entry->left > 0;
     step->use = use;
     step->fence = fence;
     step->skipped = false;
@@ -200,7 +204,7 @@ steps_record (steps_t *self, uint32_t slot, const record_step_t *record,
     step->kind = kind;
     steps_use (self, slot, record->use, record->fence);
     step->word = 0;
-    if ((waits || kind == STEP_MESSAGE) && message.size > 0)
+    if ((waits || kind == STEP_MESSAGE || kind == STEP_TAKEN) && message.size > 0)
         step->word = s_key (self, record->id, OF_MESSAGE, message);
     self->parents = self->parents - step->of_batch + (record->batch > 0);
     step->of_cases = kind == STEP_WATCHED && word_is (record->awaited, STEP_OF_CASES);
@@ -313,6 +317,17 @@ steps_message_at (const steps_t *self, uint64_t task, uint64_t number)
     while (slot && (pool [slot].kind != STEP_MESSAGE || pool [slot].number != number))
         slot = pool [slot].node.next;
     return slot;
+}
+
+uint32_t
+steps_unread (const steps_t *self, uint64_t task)
+{
+    const step_t *pool = self->steps.pool;
+    uint32_t count = 0;
+    for (uint32_t slot = steps_of (self, task)->open.head; slot;
+         slot = pool [slot].node.next)
+        count += pool [slot].kind == STEP_MESSAGE;
+    return count;
 }
 
 const step_t *

@@ -49,6 +49,7 @@ typedef enum {
     STEP_WATCHED,     //  It waits, and its attempt goes on: see policy_settle.h
     STEP_RETRIES,     //  A try has failed; `until` is the end of its backoff, or 0 after it
     STEP_LEFT,        //  No step, but the mark of how a program has ended: see policy.h
+    STEP_NOTE,        //  No step, but a note about successors: see policy_successor.h
     STEP_KINDS,
     STEP_PROGRESS = 16  //  In a record: the failures of the task before it count no more
 } step_kind_t;
@@ -102,6 +103,7 @@ typedef struct {
         uint32_t behind;    //  Of another STEP_WATCHED: last outcome before it was opened
         uint32_t start;     //  Of a checkpoint: hash of its value at the start of `changer`
         uint32_t fatal;     //  Of STEP_LEFT: number of the failure; 0: the program waits
+        uint32_t creates;   //  Of a message: 1 if its sender would create the task
     };
     uint32_t title;     //  Of a wait: hash of its name and of that of its message, which
                         //  is the same for all tasks
@@ -167,6 +169,7 @@ typedef struct {
     uint32_t group;     //  Group that counts the bytes; 0: the task does not exist yet
     uint32_t account;   //  Account that counts them until the task ends; 0: none
     bool recorded;      //  The last attempt has recorded a new step
+    bool given;         //  A person has given a result, and not yet sent RETRY; not durable
 } step_task_t;
 
 STINT_LIST_DEFINE (step_task_list, step_task_t, node);
@@ -231,6 +234,9 @@ uint32_t steps_message_at (const steps_t *self, uint64_t task, uint64_t number);
 
 //  Returns the slot of the first message with the name for which a step waits, or 0.
 uint32_t steps_message_for (const steps_t *self, const step_t *wait);
+
+//  Returns how many messages wait at a task.
+uint32_t steps_unread (const steps_t *self, uint64_t task);
 
 //  Returns the STEP_LEFT of a task, which is all zero if there is none.
 const step_t *steps_left (const steps_t *self, uint64_t task);

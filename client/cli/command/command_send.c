@@ -10,7 +10,7 @@
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_options.h"
 #include "client/cli/call/task_options.h"
-#include "client/library/stint_client_step.h"
+#include "client/library/stint_client_branch.h"
 #include "common/proto/stint_stp.h"
 #include "common/proto/stint_wire.h"
 
@@ -56,9 +56,12 @@ s_send (const command_call_t *call, uint64_t task, stint_bytes_t value)
     char group [GROUP_SIZE];
     const char *to = call->words [0], *name = call->words [1], *unique = options->unique;
     stint_status_t status =
-        task ? stint_client_send (call->client, task, name, value, unique, &found)
-             : stint_client_send_by_key (call->client, group, s_split (to, group), name,
-                                         value, unique, &found);
+        options->create
+            ? stint_branch_send (call->client, task, name, value,
+                                 stint_bytes_of (options->create), unique, &found)
+        : task ? stint_client_send (call->client, task, name, value, unique, &found)
+               : stint_client_send_by_key (call->client, group, s_split (to, group), name,
+                                           value, unique, &found);
     if (status == STINT_OK && found)
         command_notice (call, "task %s has received the message \"%s\" already", to,
                         unique);
@@ -88,7 +91,8 @@ s_create_and_send (command_call_t *call, stint_bytes_t value)
         if (status == STINT_OK)
             printf (call->json ? "{\"task\":%" PRIu64 "}\n" : "%" PRIu64 "\n", task);
         bool refused = status == STINT_ERR_INVALID || status == STINT_ERR_NOT_FOUND;
-        if (!refused || !existed || task == ended)
+        bool passed = stint_client_cause (call->client) == STINT_ERROR_KEY_PASSED;
+        if (!refused || !(existed || passed) || task == ended)
             return command_finish (command_code (call, status));
     }
 }
@@ -159,7 +163,8 @@ static const char s_send_text [] =
     "The broker keeps the message until the task reads it with stint step STEP\n"
     "--message NAME. Messages are consumed once, in order. Exits with 65 if the\n"
     "task is done or cancelled. GROUP/KEY identifies the task pushed with --unique\n"
-    "KEY. With --create, concurrent senders reach the same task, whose id is printed.\n\n"
+    "KEY. With --create, concurrent senders reach the same task, whose id is printed.\n"
+    "If that task succeeds without reading the message, a new one gets it.\n\n"
     "    stint send 17 approval yes\n"
     "    stint send orders/4711 approval yes\n"
     "    stint send carts/ann add apple --create ann\n";

@@ -356,6 +356,9 @@ s_show (command_call_t *call, stint_bytes_t task, uint64_t id)
         if (task_view_has_payload (task))
             s_print_payload (call, id);
         task_steps_print (rows, count);
+        s_print_number (task, FIELD_UNREAD, "unread",
+                        answer_number (task, FIELD_UNREAD) == 1 ? " message" : " messages");
+        s_print_number (task, FIELD_SUCCESSOR, "successor", "");
         if (failed)
             s_print_error ("error", s_last_error (call, id));
         if (done)

@@ -191,6 +191,26 @@ s_print_errors (stint_bytes_t groups)
                             count - ERRORS_SHOWN);
 }
 
+//  Prints the first groups that still keep a task that has ended with unread messages.
+
+static void
+s_print_unread (stint_bytes_t groups)
+{
+    uint32_t count = 0;
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        char name [80];
+        uint64_t task = answer_number (group, FIELD_UNREAD_TASK);
+        if (task > 0 && count++ < ERRORS_SHOWN)
+            printf ("unread messages in %s: %" PRIu64
+                    " so far; the latest: stint show %" PRIu64 "\n",
+                    answer_text (group, FIELD_GROUP, name, sizeof name),
+                    answer_number (group, FIELD_UNREAD), task);
+    }
+    if (count > ERRORS_SHOWN)
+        command_print_line ("unread messages in %" PRIu32 " more: stint --json status",
+                            count - ERRORS_SHOWN);
+}
+
 //  Prints what the broker has deleted early to free space, and which setting prevents
 //  this. The counts do not tell which limit was reached, unless the memory is short now.
 
@@ -246,6 +266,7 @@ s_print_status (const command_call_t *call, stint_bytes_t map)
     list_end (call, &table);
     s_print_stops (call, all);
     s_print_errors (all);
+    s_print_unread (all);
     s_print_evicted (map);
     if (!call->terminal)
         return;

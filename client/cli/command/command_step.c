@@ -1,7 +1,7 @@
 //  command_step: runs a command once for all attempts of a task, and keeps checkpoints
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Both commands belong into the program of a task. They return only if they have an
+//  These commands belong into the program of a task. They return only if they have an
 //  outcome or have recorded a value; otherwise main.c ends the program (task_program.h).
 //  Signals therefore stay blocked: a shell with a trap would go on after the end of this
 //  process. The worker ends everything with SIGKILL after its grace period.
@@ -114,21 +114,21 @@ s_block_signals (void)
 //  exit code, after an error message unless it is COMMAND_OK.
 
 static int
-s_begin (s_step_t *self, command_call_t *call)
+s_begin (s_step_t *self, command_call_t *call, const char *name)
 {
     int64_t task = 0, fence = 0;
     const char *command = call->command->name;
     const char *id = getenv ("STINT_TASK_ID");
     const char *attempt = getenv ("STINT_FENCE");
-    *self = (s_step_t){
-        .call = call, .options = call->options, .branch.step = {.name = call->words [0]}};
+    *self =
+        (s_step_t){.call = call, .options = call->options, .branch.step = {.name = name}};
     if (!id)
         return command_fail (COMMAND_USAGE,
                              "to try a program by hand: STINT_TASK_ID=0 ./program",
                              "%s: only for programs of tasks, which have $STINT_TASK_ID; "
                              "sudo, ssh and env -i remove it",
                              command);
-    if (!stint_wire_name_valid (stint_bytes_of (call->words [0])))
+    if (!stint_wire_name_valid (stint_bytes_of (name)))
         return command_fail (COMMAND_USAGE, "as in: stint step charge -- ./charge 42",
                              "%s: a name has 1 to %d of A-Z a-z 0-9 . _ -, and does not "
                              "begin with . or -",
@@ -524,7 +524,7 @@ s_on_step (command_call_t *call)
     bool runs = call->count > 1;
     int code = s_check (call);
     if (code == COMMAND_OK)
-        code = s_begin (&self, call);
+        code = s_begin (&self, call, call->words [0]);
     if (code != COMMAND_OK)
         return code;
     if (!self.trial)
@@ -583,7 +583,7 @@ static int
 s_on_checkpoint (command_call_t *call)
 {
     s_step_t self;
-    int code = s_begin (&self, call);
+    int code = s_begin (&self, call, call->words [0]);
     if (code != COMMAND_OK || self.trial)
         return code;
     step_answer_allow (call, 0);
@@ -596,6 +596,39 @@ s_on_checkpoint (command_call_t *call)
     if (code == COMMAND_OK)
         code = s_write_checkpoint (&self, value);
     free ((void *) (uintptr_t) value.data);
+    return code;
+}
+
+//  ---------------------------------------------------------------------------------
+//  Continuing as a new task
+
+static int
+s_continue (s_step_t *self, stint_bytes_t payload)
+{
+    stint_status_t status;
+    task_program_enter ();
+    step_answer_allow (self->call, payload.size);
+    do
+        status = stint_branch_continue (self->call->client, &self->branch.step, payload);
+    while (step_answer_again (self->call, status));
+    return status == STINT_OK ? COMMAND_OK
+                              : step_answer_fail (self->call, &self->branch.step, status);
+}
+
+static int
+s_on_continue (command_call_t *call)
+{
+    s_step_t self;
+    int code = s_begin (&self, call, "continue-as-new");
+    if (code != COMMAND_OK || self.trial)
+        return code;
+    if (strcmp (call->words [0], "-") != 0)
+        return s_continue (&self, stint_bytes_of (call->words [0]));
+    stint_bytes_t payload;
+    code = command_read_file (STDIN_FILENO, "standard input", &payload);
+    if (code == COMMAND_OK)
+        code = s_continue (&self, payload);
+    free ((void *) (uintptr_t) payload.data);
     return code;
 }
 
@@ -652,4 +685,23 @@ const command_t command_checkpoint = {
     .alone = true,
     .essential = true,
     .run = s_on_checkpoint,
+};
+
+static const char s_continue_text [] =
+    "Inside a task, asks for a successor: when the program exits with 0, a new task\n"
+    "starts with PAYLOAD, the same key and options, all unread messages, and no\n"
+    "steps. - reads the payload from standard input. Use it to keep the history of\n"
+    "an endless loop short.\n\n"
+    "    exec stint continue \"$total\"\n";
+
+const command_t command_continue = {
+    .name = "continue",
+    .arguments = "PAYLOAD|-",
+    .summary = "continue as a new task with an empty history",
+    .text = s_continue_text,
+    .words_min = 1,
+    .words_max = 1,
+    .alone = true,
+    .essential = true,
+    .run = s_on_continue,
 };

@@ -51,6 +51,7 @@
     DO (inputs)                                                                            \
     DO (step)                                                                              \
     DO (checkpoint)                                                                        \
+    DO (continue)                                                                          \
     DO (execute)                                                                           \
     DO (completion)                                                                        \
     DO (version)                                                                           \

@@ -15,6 +15,7 @@ const NAMES = [
     "disk_stalled", "step_not_ready", "full_tasks", "full_keys", "full_dependencies", "full_steps",
     "full_children", "full_groups", "full_batches", "full_producers", "full_schedules",
     "full_locks", "full_sessions", "full_workers", "full_watches", "full_takes", "full_memory",
+    "key_passed",
 ];
 //  end table
 

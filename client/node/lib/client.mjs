@@ -235,7 +235,7 @@ export class Client {
             throw new TypeError("the options for `create` have neither unique nor uniqueThen");
         const push = (group, key) =>
             this.#push(group, [first.body], { ...first.options, unique: key }, limit);
-        return createAndSend(this.#requests, push, task, message, limit);
+        return createAndSend(this.#requests, push, task, { ...message, create: first.body }, limit);
     }
 
     //  Returns the steps, checkpoints and unread messages of a task, also after its success.

@@ -261,12 +261,20 @@ class Place {
             task.state = "delayed";
         } else if (retries && ++task.failures < (task.terms.max_attempts ?? 1))
             Object.assign(task, { state: "ready", until: [] });
-        else if (verdict === DONE) this.#end(task, "done", body);
-        else {
+        else if (verdict === DONE) {
+            if (task.ledger.successor?.fence === task.attempts) this.#continue(task);
+            this.#end(task, "done", body);
+        } else {
             console.error(`stint: task ${task.number} of ${task.group} is dead in place: ` +
                 show(body, "\n\t"));
             this.#end(task, "dead", body);
         }
+    }
+
+    #continue({ group, terms, ledger, messages }) {
+        const own = { ...terms, after: [], after_batches: [], delay: 0 };
+        const [successor] = this.#add(group, [[ledger.successor.body, own]]);
+        successor.messages.push(...messages);
     }
 
     #end(task, state, body) {

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { toBytes } from "./bodies.mjs";
+import { Call } from "./calls.mjs";
 import { hooks, runHooks } from "./hooks.mjs";
 import { Rehearsal } from "./rehearsal.mjs";
 import { Steps } from "./steps.mjs";
@@ -42,6 +43,10 @@ export class Payload extends Uint8Array {
 
     checkpoint(...request) {
         return this.#steps.checkpoint(...request);
+    }
+
+    continueAsNew(payload) {
+        return this.#steps.continueAsNew(Call.toTask(payload, this.group, {}).body);
     }
 
     sleep(...request) {

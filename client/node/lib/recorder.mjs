@@ -48,7 +48,8 @@ export class Recorder {
             if (monotonic() >= this.#oldUntil) return await this.#ask(fields, body);
         } catch (error) {
             if (error.causeCode !== Cause.UNKNOWN_OPERATION) throw error;
-            this.#oldUntil = monotonic() + OLD_FOR;
+            //  "continue" is newer than the other operations
+            if (fields.o !== "continue") this.#oldUntil = monotonic() + OLD_FOR;
         }
         return { ...await this.#ask(toOldStep(fields), body), isOld: true };
     }

@@ -38,6 +38,7 @@ export class Rehearsal {
         if (o === "close" && f.first) this.#recordWinner(n, body);
         else if (o === "close" || o === "write") this.#record(n, fromRecord(body));
         else if (o === "fail") this.#fail(n, f, body);
+        else if (o === "continue") this.successor = { body, fence: f.fence };
         else if (o === "abandon") this.abandon(n);
         else if (o === "suspend") this.suspend([n, ...String(body).split(" ")].filter(Boolean));
         const { number, failures } = step;

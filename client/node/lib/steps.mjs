@@ -136,6 +136,13 @@ export class Steps {
         }, true);
     }
 
+    //  Asks for a successor with this payload.
+    continueAsNew(body) {
+        return this.#attempt.begin("continue-as-new", async (step) => {
+            await this.#ask(step, "continue", {}, body);
+        });
+    }
+
     //  Returns after a time, at a Date, or at the next time of day that { at, zone } describes.
     sleep(name, time) {
         return this.#wait(name, () => readSleep(time), fromRecord);

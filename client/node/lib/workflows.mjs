@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 import { packBodies, unpackBody } from "./bodies.mjs";
+import { Cause } from "./causes.mjs";
 import { Refused } from "./errors.mjs";
 import { findTask, splitKey } from "./keys.mjs";
 import { unpackResult } from "./map.mjs";
@@ -64,15 +65,21 @@ export async function give(requests, task, step, body, limit) {
     });
 }
 
-//  Sends a message. Returns whether there was none with the same `unique` key before.
-export async function send(requests, task, { name, body, unique }, limit) {
-    const [t, frames] = packBodies([body]);
+//  Sends a message. Returns whether there was none with the same `unique` key before. `create` is
+//  the payload for a successor, should the task end without reading the message.
+export async function send(requests, task, { name, body, unique, create }, limit) {
+    const [t, frames] = packBodies([create ? Buffer.concat([body, create]) : body]);
     const [g, key] = typeof task === "string" ? splitKey(task) : [];
     //  The request is repeated after a reconnect, so every message needs a key
-    const f = { unique: unique || random().toString(16), task: key };
+    const f = { unique: unique || random().toString(16), task: key, create: create?.length };
     const fields = { o: "send", i: key ? 0 : checkTask(task), g, n: name, f, t };
-    const [{ x }] = await requests.ask(STEP, fields, { frames, ...limit });
-    return !(unique && x);
+    try {
+        const [{ x }] = await requests.ask(STEP, fields, { frames, ...limit });
+        return !(unique && x);
+    } catch (error) {
+        if (!create || error?.causeCode !== Cause.UNKNOWN_OPTION) throw error;
+        return send(requests, task, { name, body, unique }, limit); //  To an older broker
+    }
 }
 
 //  Pushes the task GROUP/KEY with push (group, key), sends it a message, and returns its number.
@@ -89,7 +96,8 @@ export async function createAndSend(requests, push, name, message, limit) {
             return task;
         } catch (error) {
             const gone = ["ended", "unknown"].includes(error?.code);
-            if (!gone || !existed || task === ended) throw error;
+            const isShared = existed || error?.causeCode === Cause.KEY_PASSED;
+            if (!gone || !isShared || task === ended) throw error;
             ended = task;
         }
     }

@@ -84,4 +84,5 @@ class Cause:
     FULL_WATCHES = "full_watches"
     FULL_TAKES = "full_takes"
     FULL_MEMORY = "full_memory"
+    KEY_PASSED = "key_passed"
     #  end table

@@ -95,6 +95,8 @@ def to_old_step(what: str, options: Mapping[str, Any]) -> Optional[tuple[str, di
     """Returns an operation on a step for a broker without branches; None if it has none."""
     if "first" in options:
         raise Refused(UPGRADE.format("first()"), "later")
+    if what == "continue":
+        raise Refused(UPGRADE.format("continue_as_new()"), "later")
     if what in ("fail", "abandon", "suspend"):
         return None
     old = {key: value for key, value in options.items() if key != "after"}

@@ -255,6 +255,7 @@ class InPlace:
             self._end(task, "cancelled", f"the tasks that it waits for {how}".encode())
             return None
         task.attempts += 1
+        task.rehearsal.successor = None
         meta = join(task.item.terms.get("meta", {}), task.item.terms.get("trace", {}))
         task.payload = Payload(task.item.body, task.number, task.attempts, task.attempts, 0,
                                task.group, dict(meta), task.steps)
@@ -272,7 +273,16 @@ class InPlace:
                 "max_attempts", 1) and not task.rehearsal.is_final(outcome.body):
             task.until, task.state = [], "ready"
         else:
+            if outcome.verdict == wire.DONE and task.rehearsal.successor is not None:
+                self._continue(task, task.rehearsal.successor)
             self._end(task, "done" if outcome.verdict == wire.DONE else "dead", outcome.body)
+
+    def _continue(self, task: _Task, body: bytes) -> None:
+        terms = {name: value for name, value in task.item.terms.items()
+                 if name not in ("after", "after_batch", "after_batches", "batch", "delay", "when")}
+        with self._guard:
+            successor, = self._add(task.group, [Item(body, terms)])
+            successor.rehearsal._messages += task.rehearsal._messages
 
     def _end(self, task: _Task, state: str, body: bytes) -> None:
         with self._guard:

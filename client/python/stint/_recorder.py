@@ -62,7 +62,8 @@ class Recorder:
             except Refused as error:
                 if not is_unknown(error.cause):
                     raise
-                self.is_old, _old_until[self._home] = True, time.monotonic() + OLD_SECONDS
+                if what != "continue":  # it is newer than the other operations
+                    self.is_old, _old_until[self._home] = True, time.monotonic() + OLD_SECONDS
         if not (old := to_old_step(what, options)):
             return Answer()
         return await self._send(old[0], body, old[1], n=name, w=use, **fields)

@@ -49,6 +49,7 @@ class Rehearsal:
         self._messages: list[tuple[str, bytes]] = []
         self._with_cases: set[str] = set()  # names of the steps whose result is a winner
         self._settled = 0
+        self.successor: Optional[bytes] = None  # its payload, if this attempt has asked for one
         self._guard = task.place._guard if task else threading.RLock()
 
     async def ask(self, what: str, name: str, use: int, body: Optional[bytes],
@@ -65,6 +66,8 @@ class Rehearsal:
                 self.discard([name])
             elif what == "fail":
                 self._fail(name, body, options)
+            elif what == "continue":
+                self.successor = body
             elif what == "abandon":
                 self._open.discard(name)
             elif what == "suspend" and self._task:

@@ -133,6 +133,12 @@ class Use:
         self._attempt.active_at = time.monotonic()
         return decode(answer.body) if body is None else None
 
+    async def continue_as_new(self, body: bytes) -> None:
+        """Asks for a successor with this payload."""
+        self._locate()
+        self._check()
+        await self._ask("continue", body)
+
     async def inputs(self) -> list[Result]:
         """Returns the results of the tasks before."""
         return await self._attempt.recorder.inputs()

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
     from ._attempt import Attempt
-    from ._calls import Call
+    from ._calls import Call, Content
     from ._errors import Error
     from ._marks import Marks
     from ._options import Options
@@ -343,6 +343,23 @@ class Payload(bytes):
         """
         from ._steps import Use, run
         return run(Use(self, name).checkpoint(value))
+
+    def continue_as_new(self, payload: Content) -> Any:
+        """Asks for a successor, which starts when the handler has returned.
+
+        It has this payload, which may be a prepared call, the key and the options of this task,
+        its unread messages, and no steps. So the history of an endless loop stays short.
+
+        >>> def count(payload):
+        ...     total = int(payload)
+        ...     for number in range(100):
+        ...         total += payload.receive(f"add-{number}", "add")
+        ...     return payload.continue_as_new(str(total))
+        """
+        from ._calls import make_item
+        from ._steps import Use, run
+        body = make_item(payload, self.group, {}).body
+        return run(Use(self, "continue-as-new").continue_as_new(body))
 
     def sleep(self, name: str, duration: Optional[When] = None, *,
               at: Union[str, datetime.datetime] = "", zone: Optional[Zone] = None) -> Any:

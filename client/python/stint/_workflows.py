@@ -10,6 +10,8 @@ from typing import Any, Optional
 from . import _tasks
 from . import _wire as wire
 from ._address import identity
+from ._causes import Cause
+from ._compat import is_unknown
 from ._errors import Refused
 from ._keys import Task, find_task, split_key
 from ._session import Session
@@ -66,16 +68,26 @@ async def give(session: Session, task: Task, step: str, result: bytes) -> str:
 
 
 async def send(session: Session, task: Task, message: str, value: bytes,
-               unique: Optional[str]) -> None:
-    """Sends a message to a task, which is a number or GROUP/KEY."""
-    items, frames = wire.pack([value])
-    options = {"unique": unique or f"{identity():x}"}  # the request is repeated after a reconnect
+               unique: Optional[str], create: Optional[bytes] = None) -> None:
+    """Sends a message to a task, which is a number or GROUP/KEY.
+
+    create is the payload for a successor, should the task end without reading the message.
+    """
+    items, frames = wire.pack([value + (create or b"")])
+    options: dict[str, Any] = {"unique": unique or f"{identity():x}"}  # repeated after a reconnect
+    if create is not None:
+        options["create"] = len(create)
     if isinstance(task, str):
         group, options["task"] = split_key(task)
         to: wire.Fields = {"i": 0, "g": group}
     else:
         to = {"i": check_task(task)}
-    await session.ask(wire.STEP, *frames, o="send", n=message, t=items, f=options, **to)
+    try:
+        await session.ask(wire.STEP, *frames, o="send", n=message, t=items, f=options, **to)
+    except Refused as error:
+        if create is None or not is_unknown(error.cause):
+            raise
+        await send(session, task, message, value, options["unique"])
 
 
 async def create_and_send(session: Session, kept: _tasks.Kept, task: Task, payload: bytes,
@@ -100,8 +112,9 @@ async def create_and_send(session: Session, kept: _tasks.Kept, task: Task, paylo
         ended, number = number, pushed["i"]
         kept.add([number, *options.get("after", ())])
         try:
-            await send(session, number, message, value, unique)
+            await send(session, number, message, value, unique, payload)
             return number
         except Refused as error:
-            if error.code not in ("ended", "unknown") or not pushed.get("x") or number == ended:
+            is_shared = pushed.get("x") or error.cause == Cause.KEY_PASSED
+            if error.code not in ("ended", "unknown") or not is_shared or number == ended:
                 raise

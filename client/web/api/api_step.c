@@ -165,9 +165,11 @@ typedef struct {
     char unique [STINT_GROUP_MAX + 1];  //  Deduplicates the message, also after a reconnect
     bool
         may_create;  //  If the task has ended in between, its key may be free for a new one
+    size_t create_bytes;  //  Bytes of the created task's payload at the end of the body
+    bool creates;         //  The broker is told that payload
 } s_send_t;
 
-static api_step_fn s_create;
+static api_step_fn s_create, s_deliver;
 
 static void
 s_on_sent (api_visit_t *self, stint_message_t *answer)
@@ -185,9 +187,16 @@ s_on_sent (api_visit_t *self, stint_message_t *answer)
 static void
 s_on_not_sent (api_visit_t *self, const stint_answer_t *answer)
 {
-    const s_send_t *send = self->state;
-    if (send->may_create
-        && (answer->status == STINT_ERR_INVALID || answer->status == STINT_ERR_NOT_FOUND))
+    s_send_t *send = self->state;
+    bool refused =
+        answer->status == STINT_ERR_INVALID || answer->status == STINT_ERR_NOT_FOUND;
+    if (send->creates && self->cause == STINT_ERROR_UNKNOWN_OPTION) {  //  An older broker
+        send->creates = false;
+        self->body.size -= send->create_bytes;
+        s_deliver (self);
+    }
+    else if ((send->may_create && refused)
+             || (send->creates && self->cause == STINT_ERROR_KEY_PASSED))
         s_create (self);
     else
         api_fail_answer (self, answer);
@@ -199,7 +208,8 @@ s_deliver (api_visit_t *self)
     const s_send_t *send = self->state;
     const api_wish_t *wish = &self->wish;
     const stint_entry_t entries [] = {{!wish->task, "task", wish->key, 0},
-                                      {true, "unique", send->unique, 0}};
+                                      {true, "unique", send->unique, 0},
+                                      {send->creates, "create", NULL, send->create_bytes}};
     stint_client_t *client = s_request (self, "send");
     stint_client_name (client, 'g', wish->task ? NULL : wish->group);
     stint_client_entries (client, entries, sizeof entries / sizeof entries [0]);
@@ -268,8 +278,12 @@ s_send (api_visit_t *self)
     else if (self->body.size > MESSAGE_MAX)
         api_fail (self, MHD_HTTP_CONTENT_TOO_LARGE, "a message has at most 1 MiB",
                   "put larger data into a file or an object store, and send its name");
-    else if (self->wish.texts [API_CREATE])
+    else if (self->wish.texts [API_CREATE]) {
+        send->creates = true;
+        send->create_bytes = strlen (self->wish.texts [API_CREATE]);
+        stint_write_raw (&self->body, stint_bytes_of (self->wish.texts [API_CREATE]));
         s_create (self);
+    }
     else
         s_deliver (self);
 }
