@@ -18,7 +18,7 @@ const describe = (declaration, text = types) =>
 
 for (const name of Object.keys(stint))
     test(`${name} is described`, () =>
-        assert.equal(describe(`export (class|function) ${name}\\b`).length, 1));
+        assert.equal(describe(`export (class|const|function) ${name}\\b`).length, 1));
 
 for (const name of Object.getOwnPropertyNames(stint.Client.prototype))
     if (!["constructor", "endpoint", "close"].includes(name))

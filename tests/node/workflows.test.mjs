@@ -64,7 +64,7 @@ scenario("steps are repaired, and read after the success", async () => {
     await client.push("orders", "chair", { unique: "17", attempts: 1 });
     await assert.rejects(client.wait(name), Failed);
     await assert.rejects(client.retry(name, { from: "x" }), /no step/);
-    assert.equal(await client.retry({ group: "orders" }, { from: "b" }), 1);
+    assert.equal(await client.retry({ group: "orders", state: "dead" }, { from: "b" }), 1);
     for (const step of ["mails", "mail"]) {
         await assert.rejects(client.wait(name), Failed);
         await client.give(name, step, [step]);
