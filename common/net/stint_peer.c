@@ -45,6 +45,19 @@ stint_peer_gone_at (const stint_peer_t *self)
     return self->heard_at + (patience < FOREVER ? (int64_t) patience : FOREVER);
 }
 
+int64_t
+stint_peer_early_beat_at (const stint_peer_t *self)
+{
+    bool answers = self->heard_at > self->sent_at + self->heartbeat_ms / 4;
+    return answers ? self->sent_at : stint_peer_beat_at (self);
+}
+
+int64_t
+stint_peer_early_gone_at (const stint_peer_t *self)
+{
+    return stint_peer_gone_at (self) - (self->liveness > 2 ? self->heartbeat_ms : 0);
+}
+
 void
 stint_peer_forgive (stint_peer_t *self, int64_t stall_ms)
 {

@@ -55,6 +55,13 @@ int64_t stint_peer_beat_at (const stint_peer_t *self);
 //  Returns the time when the peer counts as lost, if no message arrives before.
 int64_t stint_peer_gone_at (const stint_peer_t *self);
 
+//  A worker that holds tasks must replace a TCP connection that a gateway has forgotten
+//  before its broker gives it up. So it takes these times in place of those above. It
+//  answers a message with a heartbeat unless it has just sent something, so that both sides
+//  count from the same moment, and it reconnects one interval before the time-out.
+int64_t stint_peer_early_beat_at (const stint_peer_t *self);
+int64_t stint_peer_early_gone_at (const stint_peer_t *self);
+
 //  Extends the peer's deadlines by the time that this process was suspended.
 void stint_peer_forgive (stint_peer_t *self, int64_t stall_ms);
 

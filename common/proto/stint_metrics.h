@@ -67,6 +67,8 @@
     METRIC (stale, stale, NULL, "Results of outdated attempts that were refused.")         \
     METRIC (lost_workers, lost_workers, "stint_workers_lost_total",                        \
             "Workers that were lost.")                                                     \
+    METRIC (interrupted, interrupted, "stint_attempts_interrupted_total",                  \
+            "Lost attempts whose worker had been told to stop.")                           \
     METRIC (malformed, malformed, "stint_messages_malformed_total", "Malformed messages.") \
     METRIC (denied, denied, "stint_messages_denied_total",                                 \
             "Messages refused for lack of permission.")                                    \

@@ -23,6 +23,7 @@
 #define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
 #define IF_RETRIES(name, value, meaning) ROW (name, "while tasks are retried: " meaning)
 #define IF_PUT_OFF(name, value, meaning) ROW (name, "while tasks are deferred: " meaning)
+#define IF_RESTARTS(name, value, meaning) ROW (name, "while tasks restart: " meaning)
 #define IF_WAITS(name, value, meaning)                                                     \
     ROW (name, "while steps wait or need an operator: " meaning)
 #define IF_POOL(name, value, meaning) ROW (name, "of a pool: " meaning)
@@ -67,6 +68,7 @@ table_answer_groups (FILE *out)
     PRINT (FIELDS_OF_LONGEST, IF_RUNNING);
     PRINT (FIELDS_OF_FULL, IF_FULL);
     PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
+    PRINT (FIELDS_OF_RESTARTS, IF_RESTARTS);
     PRINT (FIELDS_OF_WAITS, IF_WAITS);
     PRINT (FIELDS_OF_PAUSE, IF_PAUSED);
 }
@@ -157,6 +159,7 @@ table_field_constants (FILE *out)
         NAMES (FIELDS_OF_LONGEST)
         NAMES (FIELDS_OF_FULL)
         NAMES (FIELDS_OF_PUT_OFF)
+        NAMES (FIELDS_OF_RESTARTS)
         NAMES (FIELDS_OF_WAITS)
         NAMES (FIELDS_OF_PAUSE)
         NAMES (FIELDS_OF_FAILURE)

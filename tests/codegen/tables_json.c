@@ -21,6 +21,7 @@ typedef struct {
 #define IF_RUNNING(name, value, meaning) {#name, "while tasks run: " meaning},
 #define IF_RETRIES(name, value, meaning) {#name, "while tasks are retried: " meaning},
 #define IF_PUT_OFF(name, value, meaning) {#name, "while tasks are deferred: " meaning},
+#define IF_RESTARTS(name, value, meaning) {#name, "while tasks restart: " meaning},
 #define IF_WAITS(name, value, meaning)                                                     \
     {#name, "while steps wait or need an operator: " meaning},
 #define IF_POOL(name, value, meaning) {#name, "of a pool: " meaning},
@@ -67,8 +68,9 @@ table_json_manual (FILE *out)
                     FIELDS_OF_LONGEST (IF_RUNNING, IF_RUNNING, IF_RUNNING)
                         FIELDS_OF_FULL (IF_FULL, IF_FULL, IF_FULL)
                             FIELDS_OF_PUT_OFF (IF_PUT_OFF, IF_PUT_OFF, IF_PUT_OFF)
-                                FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
-                                    FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
+                                FIELDS_OF_RESTARTS (IF_RESTARTS, IF_RESTARTS, IF_RESTARTS)
+                                    FIELDS_OF_WAITS (IF_WAITS, IF_WAITS, IF_WAITS)
+                                        FIELDS_OF_PAUSE (IF_PAUSED, IF_PAUSED, IF_PAUSED));
     FIELDS ("stint worker", FIELDS_OF_WORKER (FIELD, FIELD, FIELD)
                                 FIELDS_OF_UNABLE (IF_UNABLE, IF_UNABLE, IF_UNABLE)
                                     FIELDS_OF_POOL (IF_POOL, IF_POOL, IF_POOL));

@@ -48,7 +48,7 @@ typedef struct {
                       //  tasks to change. READY: offers
     bool broken;      //  The bytes are not a valid message
     bool more;        //  READY: another READY follows. CANCEL, RETRY, DROP: applies to a
-                      //  group
+                      //  group. CREDIT, RETURN: the worker was told to stop
     bool outdated;    //  COLLECT: the client opened the batch before a restore
     uint32_t item_count;
     int64_t sent_at;

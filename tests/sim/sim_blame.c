@@ -12,6 +12,7 @@ static struct {
     uint64_t id;      //  Number of the task
     uint8_t blame;    //  Blame of the task before the run
     uint16_t lost;    //  Lost workers charged to the task before the run
+    bool draining;    //  The worker was draining
     uint32_t others;  //  Other tasks of the worker; UINT32_MAX: missing since a restart
 } s_held [SIM_TRUTHS];
 
@@ -45,16 +46,17 @@ sim_blame_before (sim_t *self)
         s_held [s_held_count].id = task->id;
         s_held [s_held_count].blame = task->blame;
         s_held [s_held_count].lost = task->lost;
+        s_held [s_held_count].draining = task->holder && holder->draining;
         s_held [s_held_count++].others = others;
     }
 }
 
 //  Checks, after a run of the core, which tasks are blamed for a lost worker. If the
 //  worker ran several tasks, each of them is only suspected (PROTOCOL.md, "Lost workers").
-//  A task is not blamed if its worker did not return after a restart of the broker, or if
-//  the task was cancelled in this run by its deadline (PROTOCOL.md, "Terms") or with its
-//  batch (PROTOCOL.md, "Batches"). A task becomes dead only after it has lost the maximum
-//  number of workers.
+//  A task is not blamed if its worker was draining or did not return after a restart of the
+//  broker, or if the task was cancelled in this run by its deadline (PROTOCOL.md, "Terms")
+//  or with its batch (PROTOCOL.md, "Batches"). A task becomes dead only after it has lost
+//  the maximum number of workers.
 
 void
 sim_blame_after (sim_t *self)
@@ -71,6 +73,10 @@ sim_blame_after (sim_t *self)
                    others);
         sim_check (self, others != UINT32_MAX || task->blame == before, "S23",
                    "task %lu is blamed for a restart of the broker", task->id);
+        sim_check (self, !s_held [index].draining || task->blame == before, "S23",
+                   "task %lu is blamed for an announced interruption", task->id);
+        if (s_held [index].draining)
+            sim_seen (self, RARE_INTERRUPTED);
         sim_check (self, task->blame <= before + 1, "S23",
                    "task %lu is charged with a lost worker twice", task->id);
         if (task->state != STINT_DEAD)

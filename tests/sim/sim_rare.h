@@ -75,6 +75,7 @@
     X (RARE_TRIAL, "task that may have killed its worker was tried alone")                 \
     X (RARE_TRIAL_LATE, "such a task had no worker of its own, and ran among others")      \
     X (RARE_KILLED, "task was dead, for it had lost workers alone")                        \
+    X (RARE_INTERRUPTED, "draining worker was lost with a task")                           \
     X (RARE_BUDGET, "task was not tried again because retry_budget was spent")             \
     X (RARE_LATER, "attempt asked for another time")                                       \
     X (RARE_RETURNED, "attempt was handed back")                                           \

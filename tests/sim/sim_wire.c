@@ -339,6 +339,8 @@ s_write_other (const sim_message_t *message)
         stint_wire_number (&s_header, 'r', message->request);
     if (counts)
         stint_wire_number (&s_header, 'c', message->count);
+    if (message->more)
+        stint_wire_number (&s_header, 'x', 1);
     if (written)
         sim_output_write (message, &s_header);
 }

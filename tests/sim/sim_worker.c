@@ -197,6 +197,7 @@ static void
 s_return (sim_t *self, uint32_t peer, uint32_t index)
 {
     sim_message_t message = {.command = STP_RETURN, .item_count = 1};
+    message.more = s_worker (self, peer)->stopping && index % 2 == 0;
     message.items [0] = s_item (&s_worker (self, peer)->held [index]);
     s_drop (self, peer, index);
     sim_link_send (self, peer, &message);
@@ -303,9 +304,14 @@ sim_worker_act (sim_t *self, uint32_t peer, uint64_t *chance)
     else if (number < 300)
         s_give_back (self, peer, chance);
     else if (number < 600) {
+        me->worker.stopping |= number < 340 && me->worker.held_count > 0;
+        me->worker.draining |= me->worker.stopping;
         me->worker.capacity = me->worker.draining ? 0 : (uint32_t) sim_random (chance, 17);
         sim_message_t message = {.command = STP_CREDIT, .count = me->worker.capacity};
+        message.more = me->worker.stopping;
         sim_link_send (self, peer, &message);
+        if (number < 320 && me->worker.stopping)  //  Its notice is over
+            s_die (self, peer);
     }
     else if (number < 650) {
         sim_link_send (self, peer, &(sim_message_t){.command = STP_BYE});

@@ -107,6 +107,7 @@ typedef struct {
     uint8_t offers;                 //  Last announced offers: see sim_needs.c
     bool refused;                   //  The last message was refused
     bool draining;                  //  The worker must leave when it has no tasks
+    bool stopping;                  //  The worker was told to stop, and announces that
     uint64_t ready;                 //  Request of the last READY; 0: not accepted yet
     sim_attempt_t held [SIM_HELD];  //  Attempts at the worker
     uint32_t held_count;            //  Number of attempts

@@ -250,7 +250,7 @@ serve_destroy (serve_t **self_p)
     s_spared_destroy (&self->spared);
     usage_destroy (&self->usage);
     for (uint32_t index = 0; index < self->running_count; index++)
-        stint_attempt_return (&self->running [index]);
+        stint_attempt_interrupt (&self->running [index]);
     free (self->running);
     free (self->waiting);
     free (self);
@@ -431,7 +431,7 @@ s_end_attempt (stint_attempt_t *attempt, const exec_outcome_t *outcome)
     else if (failure)
         stint_attempt_fail (&attempt, failure, outcome->delay_ms, outcome->text);
     else
-        stint_attempt_return (&attempt);
+        stint_attempt_interrupt (&attempt);
 }
 
 //  Logs how an attempt has ended, with the line that tells the reason.
@@ -703,6 +703,7 @@ serve_deadline (const serve_t *self)
 void
 serve_end (serve_t *self, int64_t now)
 {
+    stint_worker_announce (self->worker);
     s_spared_end (self->spared, now);
     s_drain (self);
 }

@@ -876,6 +876,18 @@ stint_attempt_return (stint_attempt_t **self_p)
     s_end_attempt (self_p);
 }
 
+void
+stint_attempt_interrupt (stint_attempt_t **self_p)
+{
+    assert (self_p && *self_p && (*self_p)->worker);
+    stint_worker_t *worker = (*self_p)->worker;
+    stint_ref_t ref = {(*self_p)->task->id, (*self_p)->task->fence};
+    pthread_mutex_lock (&worker->lock);
+    stint_worker_connection_interrupt (worker->connection, ref);
+    pthread_mutex_unlock (&worker->lock);
+    s_end_attempt (self_p);
+}
+
 //  ---------------------------------------------------------------------------------
 //  Running tasks
 
@@ -1041,7 +1053,19 @@ stint_worker_stop (stint_worker_t *self)
     int error = errno;
     atomic_store (&self->stopped, true);
     stint_keeper_ring (self->stop_fd);
+    stint_keeper_ring (self->wake_fd);  //  The keeper tells the broker
     errno = error;
+}
+
+void
+stint_worker_announce (stint_worker_t *self)
+{
+    assert (self);
+    if (!self->connection)
+        return;
+    pthread_mutex_lock (&self->lock);
+    stint_worker_connection_announce (self->connection);
+    pthread_mutex_unlock (&self->lock);
 }
 
 //  ---------------------------------------------------------------------------------

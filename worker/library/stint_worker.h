@@ -57,8 +57,9 @@ STINT_EXPORT stint_status_t stint_worker_set_offers (stint_worker_t *self,
                                                      const char *offers);
 
 //  Lets the broker drain the worker (tell it to exit) when the worker has had no task, and
-//  was not needed for other tasks, for idle_ms. The default 0 means never. Call this
-//  function before stint_worker_start.
+//  was not needed for other tasks, for idle_ms. A worker that holds nothing also drains
+//  when it has had no broker for that long, and for at least 8 seconds. The default 0 means
+//  never. Call this function before stint_worker_start.
 STINT_EXPORT void stint_worker_set_idle (stint_worker_t *self, int64_t idle_ms);
 
 //  Sets how many tasks, running or waiting, the worker holds: 1 to 65536, default 1. For

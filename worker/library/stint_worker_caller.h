@@ -46,7 +46,7 @@ struct stint_worker {
     //  The connection to the broker and the keeper thread
     stint_worker_settings_t settings;  //  The texts belong to the worker
     pthread_t keeper;                  //  Polls the connection while the caller works
-    int wake_fd;                       //  Event that wakes the keeper
+    atomic_int wake_fd;                //  Event that wakes the keeper
     int news_fd;                       //  Event: the keeper has received news
     pthread_mutex_t lock;  //  Protects the connection and the members up to `told`
     stint_worker_connection_t *connection;  //  Null before the start

@@ -124,6 +124,8 @@ s_send_credit (stint_worker_connection_t *self)
 {
     stint_wire_begin (&self->writer, STP_CREDIT);
     stint_wire_number (&self->writer, 'c', self->capacity);
+    if (self->stopping)
+        stint_wire_number (&self->writer, 'x', 1);
     if (*self->unable)
         stint_wire_text (&self->writer, 'm', self->unable);
     if (self->report.size > 0) {
@@ -326,7 +328,7 @@ stint_worker_connection_send_ready (stint_worker_connection_t *self)
         from = to;
     } while (from < refs.count);
     stint_refs_clear (&refs);
-    if ((*self->unable || self->report.size > 0) && self->dealer)
+    if ((self->stopping || *self->unable || self->report.size > 0) && self->dealer)
         s_send_credit (self);
     self->unsent = self->first;
     s_send_results (self);
@@ -934,13 +936,14 @@ static void
 s_reset (stint_worker_connection_t *self)
 {
     bool was_up = self->link == STINT_LINK_UP || self->link == STINT_LINK_LOST;
-    bool stays = self->brokers.count == 1 && was_up;
+    bool renews = self->renews;
+    bool stays = renews || (self->brokers.count == 1 && was_up);
     self->six = self->six ? stays : self->monitor && stint_monitor_nameless (self->monitor);
     s_close (self, 0);
-    self->broken = false;
+    self->broken = self->renews = false;
     s_report_cause (self, self->cause);
     self->retry_at = self->now;
-    if (self->six && self->brokers.count > 1)
+    if (renews || (self->six && self->brokers.count > 1))
         return;
     if (stint_held_count (self->held) > 0)
         stint_brokers_hurry (&self->brokers);
@@ -1001,6 +1004,29 @@ stint_worker_connection_return (stint_worker_connection_t *self, const stint_ref
 {
     s_drop_attempts (self, refs);
     s_send_return (self, refs);
+}
+
+void
+stint_worker_connection_announce (stint_worker_connection_t *self)
+{
+    if (self->stopping)
+        return;
+    self->stopping = true;
+    if (self->dealer)
+        s_send_credit (self);
+}
+
+void
+stint_worker_connection_interrupt (stint_worker_connection_t *self, stint_ref_t ref)
+{
+    const stint_refs_t refs = {&ref, 1, 1};
+    s_drop_attempts (self, &refs);
+    if (!self->dealer)
+        return;
+    stint_wire_begin (&self->writer, STP_RETURN);
+    stint_wire_number (&self->writer, 'x', 1);
+    s_write_refs (self, STP_RETURN, &refs, 0, 1);
+    s_send (self);
 }
 
 stint_words_t *
@@ -1095,6 +1121,28 @@ stint_worker_connection_monitor_fd (const stint_worker_connection_t *self)
 //  ---------------------------------------------------------------------------------
 //  The turn
 
+//  Returns true while a connection that the network has dropped would cost attempts.
+
+static bool
+s_is_exposed (const stint_worker_connection_t *self)
+{
+    return self->ready && self->endpoint [0] == 't' && stint_held_count (self->held) > 0;
+}
+
+static int64_t
+s_beat_at (const stint_worker_connection_t *self)
+{
+    return s_is_exposed (self) ? stint_peer_early_beat_at (&self->peer)
+                               : stint_peer_beat_at (&self->peer);
+}
+
+static int64_t
+s_gone_at (const stint_worker_connection_t *self)
+{
+    return s_is_exposed (self) ? stint_peer_early_gone_at (&self->peer)
+                               : stint_peer_gone_at (&self->peer);
+}
+
 static int64_t
 s_deadline (stint_worker_connection_t *self)
 {
@@ -1104,8 +1152,7 @@ s_deadline (stint_worker_connection_t *self)
     else if (self->link == STINT_LINK_UP)
         deadline = stint_clock_earlier (
             stint_pulse_due (stint_monitor_pulse (self->monitor), &self->peer),
-            stint_clock_earlier (stint_peer_beat_at (&self->peer),
-                                 stint_peer_gone_at (&self->peer)));
+            stint_clock_earlier (s_beat_at (self), s_gone_at (self)));
     else
         deadline = stint_clock_earlier (deadline, self->connect_until);
     if (self->finishing)
@@ -1126,11 +1173,13 @@ s_on_time (stint_worker_connection_t *self)
     if (self->link == STINT_LINK_UP) {
         s_negotiate_route (self);
         stint_pulse_look (stint_monitor_pulse (self->monitor), &self->peer, self->now);
-        if (self->now >= stint_peer_gone_at (&self->peer))
+        if (self->now >= s_gone_at (self)) {
+            self->renews = !self->broken && s_is_exposed (self);
             s_give_up (self, "the broker at %s does not answer", self->endpoint);
+        }
         else if (self->ready && self->words.fresh && self->now >= self->words.at)
             s_send_progress (self);
-        else if (self->now >= stint_peer_beat_at (&self->peer))
+        else if (self->now >= s_beat_at (self))
             s_send_bare (self, STP_HEARTBEAT);
         return;
     }
@@ -1157,6 +1206,21 @@ s_receive_all (stint_worker_connection_t *self)
     return false;
 }
 
+//  Drains a worker that has had no broker for its idle time, unless it holds anything. It
+//  waits at least as long as the longest pause between two connections.
+
+static void
+s_leave_if_alone (stint_worker_connection_t *self)
+{
+    int64_t idle_ms = self->settings->idle_ms;
+    int64_t alone_ms = self->now - self->served_at;
+    if (self->ready)
+        self->served_at = self->now;
+    else if (idle_ms > 0 && alone_ms >= idle_ms && alone_ms >= STINT_RECONNECT_MAX
+             && !self->news.draining && !self->first && stint_held_count (self->held) == 0)
+        stint_worker_connection_drain (self);
+}
+
 //  If a turn is very late, this process was suspended. The time of the suspension does not
 //  count as silence of the broker.
 
@@ -1166,6 +1230,7 @@ stint_worker_connection_turn (stint_worker_connection_t *self, bool monitor)
     self->now = stint_clock_ms ();
     if (self->now > self->due + self->peer.heartbeat_ms)
         stint_peer_forgive (&self->peer, self->now - self->due);
+    s_leave_if_alone (self);
     bool all = true;
     do {
         self->sent = false;
@@ -1203,7 +1268,7 @@ stint_worker_connection_new (const stint_worker_settings_t *settings, const char
     self->revoked = stint_held_new ();
     self->dealer_fd = self->direct_fd = self->monitor_fd = -1;
     self->peer.heartbeat_ms = STINT_HEARTBEAT_MS;
-    self->due = self->retry_at = stint_clock_ms ();
+    self->due = self->retry_at = self->served_at = stint_clock_ms ();
     self->news.broker = settings->endpoint;
     snprintf (self->news.cause, sizeof self->news.cause, "not connected so far");
     stint_worker_connection_turn (self, true);

@@ -98,15 +98,17 @@ typedef struct {
     int64_t doubt_at;          //  When to report a slow connection; 0: done
     int64_t bye_at;            //  When the broker last sent BYE
     bool broken;               //  Close the connection at the end of this turn
+    bool renews;               //  Then connect to the same broker, without a wait
     bool keeps_pages;          //  The allocator keeps the pages of large messages
     char cause [STINT_CAUSE_MAX];       //  Reason for closing the connection
     char hint [STINT_HINT_MAX];         //  Remedy for `cause`
     char key [STINT_KEY_NAME_MAX + 1];  //  Name of the worker's key; "": none
 
     //  Reconnecting
-    bool served;       //  The broker has accepted this worker at least once
-    int64_t retry_at;  //  When to create the next socket
-    uint64_t random;   //  Random number for the jitter
+    bool served;        //  The broker has accepted this worker at least once
+    int64_t served_at;  //  When it had a broker last, or was created
+    int64_t retry_at;   //  When to create the next socket
+    uint64_t random;    //  Random number for the jitter
 
     //  Tasks and results
     char name [STINT_GROUP_MAX + 1];   //  Name of the worker in lists
@@ -122,6 +124,7 @@ typedef struct {
     stint_words_t words;               //  Progress reports of attempts
     stint_news_t news;                 //  News for the caller
 
+    bool stopping;      //  The worker was told to stop, which the broker must know
     bool finishing;     //  The worker is being destroyed
     int64_t finish_at;  //  When to stop waiting for acknowledgements
 
@@ -171,6 +174,12 @@ bool stint_worker_connection_fill (stint_worker_connection_t *self, zmq_msg_t *f
 //  Drains, as after DRAIN. Notifies the caller with the next news. From now on, the broker
 //  is told a capacity of 0, also on a new connection.
 void stint_worker_connection_drain (stint_worker_connection_t *self);
+
+//  Tells the broker, also on each new connection, that the worker was told to stop.
+void stint_worker_connection_announce (stint_worker_connection_t *self);
+
+//  Returns an attempt that has started, and that the worker has ended because it stops.
+void stint_worker_connection_interrupt (stint_worker_connection_t *self, stint_ref_t ref);
 
 //  Returns tasks to the broker.
 void stint_worker_connection_return (stint_worker_connection_t *self,

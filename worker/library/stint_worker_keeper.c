@@ -134,6 +134,8 @@ s_keep (void *argument)
         s_look_for_caller (self, &watch, now);
         if (self->waiting)
             continue;
+        if (atomic_load (&self->stopped))
+            stint_worker_connection_announce (self->connection);
         s_look_into_slot (self, now);
         if (watch.alone || now >= stint_worker_connection_due (self->connection))
             s_turn (self);

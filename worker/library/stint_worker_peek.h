@@ -1,8 +1,9 @@
 //  stint_worker_peek: what only stint-worker tells its broker
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  It answers requests for the output of running programs, says what they use, and why it
-//  can run none. If a request is not answered in time, the broker drops it.
+//  It answers requests for the output of running programs, says what they use, why it
+//  can run none, and that it stops. If a request is not answered in time, the broker drops
+//  it.
 
 #ifndef STINT_WORKER_PEEK_H
 #define STINT_WORKER_PEEK_H
@@ -54,5 +55,12 @@ void stint_worker_set_report (stint_worker_t *self, stint_bytes_t map);
 
 //  Returns the random number by which the broker knows the worker.
 uint64_t stint_worker_number (const stint_worker_t *self);
+
+//  Tells the broker that the worker was told to stop, so that no task is blamed if the
+//  worker is killed before its tasks have ended. stint_worker_stop does that as well.
+void stint_worker_announce (stint_worker_t *self);
+
+//  Like stint_attempt_return, for an attempt whose program the worker has ended.
+void stint_attempt_interrupt (stint_attempt_t **self_p);
 
 #endif

@@ -9,6 +9,7 @@
 #include "broker/core/policy/deferred.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/permission.h"
+#include "broker/core/policy/quarantine.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/policy/session_end.h"
 #include "broker/core/pools/policy.h"
@@ -268,6 +269,7 @@ core_on_credit (core_t *core, int64_t now, stint_message_t *message, effects_t *
     s_note_unable (row_session (core, slot), message->text);
     if (message->fields.size > 0)
         pool_report (core, now, slot, message->fields);
+    row_session (core, slot)->draining |= message->state == 1;
     s_set_capacity (core, slot, message);
 }
 
@@ -409,11 +411,13 @@ void
 core_on_return (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
     uint32_t session = out->session;
-    (void) now;
+    bool interrupts = message->state == 1 && row_session (core, session)->draining;
     stint_item_t item;
     while (stint_wire_next (message, &item)) {
         uint32_t slot = s_attempt (core, session, &item);
-        if (slot)
+        if (slot && interrupts)
+            quarantine_lose (core, now, session, slot);
+        else if (slot)
             lease_return (core, slot);
         else
             revoke_end (core, session, item.fence);

@@ -78,16 +78,20 @@ quarantine_lose (core_t *core, int64_t now, uint32_t session, uint32_t slot)
     const session_t *lost = row_session (core, session);
     const task_t *task = row_task (core, slot);
     uint32_t blame = task->blame;
-    bool back = s_is_back (core, lost);
+    bool excused = lost->draining || s_is_back (core, lost);
     stint_words_t words = {.size = 0};
     stint_words_add (&words, "the worker was lost");
-    if (!back && blame <= STINT_KILLS_MAX && s_is_kill (lost, task)) {
+    if (lost->draining) {
+        stint_words_add (&words, " after it was told to stop, so the task was interrupted");
+        core->totals.interrupted++;
+    }
+    if (!excused && blame <= STINT_KILLS_MAX && s_is_kill (lost, task)) {
         stint_words_add (&words, " while this task was alone on it, ");
         stint_words_count (&words, blame, "time");
         stint_words_add (&words, " so far");
         blame++;
     }
-    else if (!back && !blame)
+    else if (!excused && !blame)
         blame = 1;
     if (pool_saw_death (lost)) {
         stint_words_add (&words, "; it ended with ");

@@ -26,7 +26,7 @@
 //
 //  The number of kills of a task is durable (RECORD_FAILED), the reservation of workers is
 //  not. A task is not blamed when its worker says goodbye, returns the task, has another
-//  connection, or does not reconnect after a restart of the broker.
+//  connection, was draining, or does not reconnect after a restart of the broker.
 
 #ifndef BROKER_QUARANTINE_H
 #define BROKER_QUARANTINE_H
@@ -36,8 +36,8 @@
 
 #define QUARANTINE_MS 10000  //  Patience for a task that was lost once
 
-//  Ends an attempt that was lost with its session, and decides whether the task counts as
-//  the cause.
+//  Ends an attempt that was lost with its session or interrupted by a draining worker, and
+//  decides whether the task counts as the cause.
 void quarantine_lose (core_t *core, int64_t now, uint32_t session, uint32_t task);
 
 //  Leases suspects (tasks that may have crashed a worker) to idle workers, and reserves

@@ -137,6 +137,15 @@
     NUMBER (put_off_over, found->over, "time by which that task exceeds `put_off_max`")    \
     NUMBER (put_off_task, found->task, "id of that task; 0: not visible to the access key")
 
+//  A group with tasks that lose their workers again and again.
+
+#define FIELDS_OF_RESTARTS(NUMBER, TEXT, PART)                                             \
+    NUMBER (restarting, restarting->count,                                                 \
+            "number of unfinished tasks whose last five attempts were lost")               \
+    NUMBER (restarting_task,                                                               \
+            scope_task (core, asker, tasks_find (&core->tasks, id)) ? id : 0,              \
+            "id of the first of them; 0: not visible to the access key")
+
 //  A group with tasks whose steps wait or need a person.
 
 #define FIELDS_OF_WAITS(NUMBER, TEXT, PART)                                                \

@@ -392,6 +392,7 @@ s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longes
         s_query_write_longest (core, asker, longest, now);
     query_retries (core, asker, slot, now);
     query_write_put_off (&put_off, out);
+    query_restarts (core, asker, slot);
     query_write_waits (&waits, out);
     if (stopped)
         s_paused (out, &group->note, now);

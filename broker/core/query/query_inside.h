@@ -78,6 +78,9 @@ const task_past_row_t *query_first_lacking (const core_t *core, const right_t *a
 //  Writes the members above, or nothing if no task is put off.
 void query_write_put_off (const query_put_off_t *found, stint_writer_t *out);
 
+//  Writes the members about the tasks of a group that restart (task_past.h), if it has any.
+void query_restarts (core_t *core, const right_t *asker, uint32_t group);
+
 //  Returns the step that holds a task up, the one that may last longest; or null.
 const step_t *query_wait (const core_t *core, uint32_t task, int64_t now);
 

@@ -416,3 +416,14 @@ query_write_put_off (const query_put_off_t *found, stint_writer_t *out)
         QUERY_WRITE (FIELDS_OF_PUT_OFF)
     }
 }
+
+void
+query_restarts (core_t *core, const right_t *asker, uint32_t group)
+{
+    const task_past_restarting_t *restarting = &core->past.restarting [group];
+    if (restarting->count == 0)
+        return;
+    stint_writer_t *out = &core->state;
+    uint64_t id = core->past.rows.pool [restarting->head].id;
+    QUERY_WRITE (FIELDS_OF_RESTARTS)
+}

@@ -54,7 +54,7 @@ typedef struct {
     bool confirms;    //  The worker reports the ends of cancelled attempts: see revoke.h
     bool crowded;     //  The worker held several tasks at the end
     bool known;       //  The peer has sent more than heartbeats
-    bool draining;    //  The worker was told to drain: it gets no more tasks
+    bool draining;    //  The worker was told to drain or to stop: it gets no more tasks
     bool attached;    //  The peer waits for tasks or outcomes, or has done so
     bool used;        //  The slot is in use
     unable_t unable;  //  Why the worker can run no task

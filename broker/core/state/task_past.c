@@ -17,6 +17,7 @@ task_past_init (task_past_t *self, uint32_t capacity, uint32_t groups)
     *self = (task_past_t){0};
     self->put_off = stint_make ((size_t) groups + 1, sizeof (task_past_put_off_t));
     self->lacking = stint_make ((size_t) groups + 1, sizeof (task_past_lacking_t));
+    self->restarting = stint_make ((size_t) groups + 1, sizeof (task_past_restarting_t));
     task_past_pool_init (&self->rows, capacity, 0);
 }
 
@@ -26,6 +27,7 @@ task_past_clear (task_past_t *self)
     task_past_pool_clear (&self->rows);
     free (self->put_off);
     free (self->lacking);
+    free (self->restarting);
 }
 
 static uint32_t
@@ -61,9 +63,36 @@ s_set_lacking (task_past_t *self, uint32_t slot, uint32_t group)
     row->lacking_group = group;
 }
 
+//  Adds a task to a group's tasks that restart, or with group 0 removes it.
+
+static void
+s_set_restarting (task_past_t *self, uint32_t slot, uint32_t group)
+{
+    task_past_row_t *row = &self->rows.pool [slot];
+    if (row->restarting_group == group)
+        return;
+    if (row->restarting_group)
+        task_past_restarting_remove (&self->restarting [row->restarting_group],
+                                     self->rows.pool, slot);
+    if (group)
+        task_past_restarting_append (&self->restarting [group], self->rows.pool, slot);
+    row->restarting_group = group;
+}
+
+static bool
+s_restarts (const task_past_row_t *row)
+{
+    uint32_t first = row->count;
+    while (first > 0 && row->list [first - 1].end == TASK_PAST_LOST
+           && row->list [first - 1].began >= row->since)
+        first--;
+    return row->count - first >= TASK_PAST_RESTARTS;
+}
+
 static void
 s_remove (task_past_t *self, uint32_t slot)
 {
+    s_set_restarting (self, slot, 0);
     s_set_lacking (self, slot, 0);
     s_unlist (self, slot);
     task_past_list_remove (&self->by_age, self->rows.pool, slot);
@@ -165,6 +194,7 @@ task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since
     if (!group)
         s_set_lacking (self, slot, 0);
     row->since = since > row->since ? since : row->since;
+    s_set_restarting (self, slot, s_restarts (row) ? group : 0);
     row->put_off = group ? s_put_off (row) : 0;
     if (row->put_off == 0)
         s_unlist (self, slot);

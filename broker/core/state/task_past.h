@@ -9,7 +9,8 @@
 //  A task is put off when its program asks for a later time. Such attempts count as no
 //  failure, so a program can put its task off for ever. The table lists the tasks of each
 //  group that were put off repeatedly, and knows since when. Another list has the tasks
-//  that were last put off because their worker lacked their function (PROTOCOL.md).
+//  that were last put off because their worker lacked their function (PROTOCOL.md). A
+//  third one has the tasks that restart: their last TASK_PAST_RESTARTS attempts were lost.
 
 #ifndef BROKER_TASK_PAST_H
 #define BROKER_TASK_PAST_H
@@ -19,7 +20,8 @@
 #include "common/proto/stint_pack.h"
 #include "common/proto/stint_wire.h"
 
-#define TASK_PAST_LAST 8  //  Most attempts stored for a task
+#define TASK_PAST_LAST 8      //  Most attempts stored for a task
+#define TASK_PAST_RESTARTS 5  //  Lost attempts in a row after which a task is reported
 
 //  How an attempt ended.
 
@@ -53,6 +55,8 @@ typedef struct {
     stint_node_t lacking_node;  //  Link in the list of tasks whose function is lacking
     uint32_t lacking_group;     //  Slot of that list's group; 0: it is on no such list
     char function [STINT_GROUP_MAX + 1];  //  Name of that function
+    stint_node_t restarting_node;         //  Link in the list of tasks that restart
+    uint32_t restarting_group;  //  Slot of that list's group; 0: it is on no such list
 } task_past_row_t;
 
 //  Most bytes of a task's failed attempts in the journal.
@@ -61,6 +65,7 @@ typedef struct {
 STINT_LIST_DEFINE (task_past_list, task_past_row_t, node);
 STINT_LIST_DEFINE (task_past_put_off, task_past_row_t, put_off_node);
 STINT_LIST_DEFINE (task_past_lacking, task_past_row_t, lacking_node);
+STINT_LIST_DEFINE (task_past_restarting, task_past_row_t, restarting_node);
 STINT_TABLE_DEFINE (task_past_pool, task_past_row_t, id, stint_index_next);
 
 typedef struct {
@@ -68,6 +73,7 @@ typedef struct {
     task_past_list_t by_age;       //  Entries by last update, the oldest first
     task_past_put_off_t *put_off;  //  Tasks that are put off, by the slot of their group
     task_past_lacking_t *lacking;  //  Tasks whose function is lacking, likewise
+    task_past_restarting_t *restarting;  //  Tasks that restart, likewise
 } task_past_t;
 
 //  Reserves address space for the failed attempts of up to `capacity` tasks in `groups`
@@ -87,7 +93,7 @@ void task_past_log (task_past_t *self, uint64_t id, uint64_t batch);
 //  task in its group if that has happened at least twice since its last failure. Only
 //  attempts from `since` on count: the time of the push, of the last retry by a user, or of
 //  a wait, whichever is the latest. With group 0, for a task that has ended or waits, only
-//  removes it from the list.
+//  removes it from the list. Does the same for the list of tasks that restart.
 void task_past_arrange (task_past_t *self, uint64_t id, uint32_t group, int64_t since);
 
 //  Returns the name of the function that a worker lacks, as a part of its reason for

@@ -51,6 +51,7 @@ export class Peer {
     #last; //  The broker that has served last
     #tried = new Set(); //  Brokers that have failed since the last pause
     #served = false;
+    #renews = false; //  Whether the same broker gets a new connection, without a pause
     #failed = 0; //  Pauses since a broker was heard
     #again = 0; //  When the pause is over
     #standby = ""; //  Text of the last standby, for people
@@ -91,10 +92,22 @@ export class Peer {
         const several = this.brokers.length > 1 || this.#learned;
         const other = !this.ready && several; //  It may answer sooner
         const patience = Math.min(other ? CONNECT_MS * 2 ** this.#failed : Infinity, this.patience);
-        if (now > this.#heard + patience) this.#fail("it is silent");
+        const exposed = this.#isExposed();
+        const early = exposed && this.patience > 2 * this.beat ? this.beat : 0;
+        if (now > this.#heard + patience - early) {
+            this.#renews = exposed;
+            this.#fail("it is silent");
+        }
         if (this.#socket?.connecting && now > this.#heard + CONNECT_MAX_MS) this.#fail("it is silent");
-        if (now > this.#sent + this.beat) this.remind();
+        const answers = exposed && this.#heard > this.#sent + this.beat / 4;
+        if (answers || now > this.#sent + this.beat) this.remind();
         return !late;
+    }
+
+    //  Returns whether the early times of common/net/stint_peer.h apply.
+    #isExposed() {
+        const isUp = this.ready && this.known > this.#began;
+        return isUp && this.endpoint.startsWith("tcp:") && this.holdsTasks();
     }
 
     //  Tells the broker that this peer is alive.
@@ -104,7 +117,7 @@ export class Peer {
 
     #connect(now) {
         [this.#heard, this.#sent, this.#began] = [now, now, now];
-        [this.#served, this.#greeted, this.#leader] = [false, false, undefined];
+        [this.#served, this.#greeted, this.#renews, this.#leader] = [false, false, false, undefined];
         let key;
         try { //  The key is read each time, because it may have been replaced
             key = this.keyFile && readKey(this.keyFile, this.endpoint);
@@ -154,7 +167,8 @@ export class Peer {
 
     #lose() {
         [this.#socket, this.ready, this.#trouble] = [undefined, false, this.#fault];
-        if (this.#turn()) {
+        if (this.#renews) [this.#last, this.#tried] = [this.endpoint, new Set()];
+        if (this.#renews || this.#turn()) {
             this.#connect(monotonic());
             return;
         }

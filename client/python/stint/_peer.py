@@ -81,6 +81,7 @@ class Peer:
         self._is_over = False  # True if the connection has ended, and is not closed yet
         self._error: Optional[Exception] = None  # which has ended it
         self._is_probing = False  # True while an idle connection has to prove that it works
+        self._renews = False  # True if the same broker gets a new connection, without a pause
         self._is_resolving = False  # True until libzmq has looked the host up
         self._is_unresolved = False  # True if it has found no IPv4 address
         self._starved = False  # True if the last attempt to connect lacked descriptors
@@ -211,6 +212,10 @@ class Peer:
         """Such a peer reconnects within a second, or a restarted broker gives its tasks away."""
         return False
 
+    def _is_exposed(self) -> bool:
+        """Returns whether the early times of common/net/stint_peer.h apply."""
+        return self.ready and self.endpoint.startswith("tcp:") and self.holds_tasks()
+
     def _several(self) -> bool:
         return len(self.address.brokers) > 1 or self._learned != ""
 
@@ -218,7 +223,9 @@ class Peer:
         """Closes a connection that has ended, and decides when to make the next one."""
         short = wire.RECONNECT_MS / 1000 * self._several()  # skips a broker that is stopping
         served = self._leader is None and self._heard > self._began + short
-        at_once = self._is_unresolved or self._is_probing and self._is_over
+        at_once = self._renews or self._is_unresolved or self._is_probing and self._is_over
+        if self._renews:
+            self._renews, self._failed, self._last, self._tried = False, 0, self.endpoint, set()
         error, self._error = self._error, None
         self._disconnect()
         if error:
@@ -368,7 +375,11 @@ class Peer:
         self._read()  # messages that have arrived while this process was stopped
         now, is_new = time.monotonic(), self._heard <= self._began
         lost_at = self._heard + min(self.patience, self._first_patience if is_new else math.inf)
+        is_exposed = not is_new and self._is_exposed()
+        if is_exposed and round(self.patience / self.beat) > 2:
+            lost_at -= self.beat
         if self._is_over or now >= lost_at:
+            self._renews = is_exposed
             return False
         if now >= self._sent + self.beat:
             self.remind()
@@ -422,6 +433,8 @@ class Peer:
             self._share.measure(frames)
             self._share_more(self._share.offer())
         self._take(command, fields, frames)
+        if self._heard > self._sent + self.beat / 4 and self._is_exposed():
+            self.remind()
 
     def _take(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
         if "u" in fields:

@@ -186,6 +186,25 @@ s_put_off (alerts_t *self, stint_bytes_t group, const char *name)
         alert_advise (alert, "", "stint ls --state delayed %s", name);
 }
 
+//  Reports tasks that lose their workers again and again. alerts_examine adds the cause.
+
+static void
+s_restarting (alerts_t *self, stint_bytes_t group, const char *name)
+{
+    uint64_t count = answer_number (group, FIELD_RESTARTING);
+    if (count == 0)
+        return;
+    alert_t *alert = alert_add (self, "restarting", ALERT_WAITS, name);
+    alert->count = count;
+    alert->task = answer_number (group, FIELD_RESTARTING_TASK);
+    alert_say (alert, "%" PRIu64 " %s of \"%s\" %s again and again without an end", count,
+               count == 1 ? "task" : "tasks", name, count == 1 ? "starts" : "start");
+    if (alert->task > 0)
+        alert_advise (alert, "", "stint show %" PRIu64, alert->task);
+    else
+        alert_advise (alert, "", "stint ls %s", name);
+}
+
 //  Reports that a task has waited for a message without a limit for longer than the group
 //  allows. alerts_examine adds the step, and the command that sends the message.
 
@@ -357,6 +376,7 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     s_waiting (self, group, name, uptime_ms);
     alert_slow (self, group, name);
     s_put_off (self, group, name);
+    s_restarting (self, group, name);
     s_unanswered (self, group, name);
     s_denied (self, group, name);
     s_renamed (self, group, name);
@@ -430,7 +450,7 @@ alert_complete (alert_t *alert, stint_bytes_t map)
     alert_advise (alert, "", "%s", alert_gate_advice (gate, alert->subject, advice));
 }
 
-//  Adds the first line of what the program has said about the task that it puts off.
+//  Adds the first line of the reason with which the last attempt of the task has ended.
 
 static stint_status_t
 s_add_reason (alert_t *alert, stint_client_t *client)
@@ -496,16 +516,17 @@ alerts_examine (alerts_t *self, stint_client_t *client)
     for (size_t at = 0; at < self->count; at++) {
         alert_t *alert = &self->list [at];
         bool needs = strcmp (alert->kind, "needs") == 0;
-        bool put_off = strcmp (alert->kind, "put_off") == 0;
+        bool repeats =
+            strcmp (alert->kind, "put_off") == 0 || strcmp (alert->kind, "restarting") == 0;
         bool unanswered = strcmp (alert->kind, "unanswered") == 0;
-        if (!needs && !put_off && !unanswered && strcmp (alert->kind, "no_worker") != 0)
+        if (!needs && !repeats && !unanswered && strcmp (alert->kind, "no_worker") != 0)
             continue;
         if (examined++ >= ALERT_EXAMINED) {
             alert->severity = needs ? ALERT_NONE : alert->severity;
             self->unread = "groups";
             continue;
         }
-        stint_status_t status = put_off      ? s_add_reason (alert, client)
+        stint_status_t status = repeats      ? s_add_reason (alert, client)
                                 : unanswered ? s_add_message (alert, client)
                                              : s_explain (alert, client);
         if (status == STINT_ERR_TIMEOUT || status == STINT_ERR_UNREACHABLE)

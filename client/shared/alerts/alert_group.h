@@ -15,9 +15,9 @@ void alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms);
 void alert_complete (alert_t *alert, stint_bytes_t map);
 
 //  Asks the broker to explain why tasks of these groups wait. Completes the sentences of
-//  alerts of the kinds `no_worker`, `needs`, `put_off` and `unanswered`, and deletes those
-//  of the first two that are no longer, or not yet, true. Asks for the first ALERT_EXAMINED
-//  of them; the others are kept unless their kind is `needs`.
+//  alerts of the kinds `no_worker`, `needs`, `put_off`, `restarting` and `unanswered`, and
+//  deletes those of the first two that are no longer, or not yet, true. Asks for the first
+//  ALERT_EXAMINED of them; the others are kept unless their kind is `needs`.
 stint_status_t alerts_examine (alerts_t *self, stint_client_t *client);
 
 #endif

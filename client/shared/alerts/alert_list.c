@@ -56,6 +56,7 @@ static const s_kind_t s_kinds [] = {
     {.name = "paused", .durable = true, .grouped = true},
     {.name = "draining", .durable = true, .grouped = true},
     {.name = "put_off", .grouped = true},
+    {.name = "restarting", .grouped = true},
     {.name = "unanswered", .durable = true, .grouped = true},
     {.name = "denied", .grouped = true},
     {.name = "renamed", .grouped = true},

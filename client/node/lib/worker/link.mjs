@@ -13,7 +13,7 @@ import { encodeHosts } from "../host.mjs";
 import { Peer } from "../peer.mjs";
 import { random } from "../producers.mjs";
 import * as stp from "../protocol.mjs";
-import { clearTimeout, setTimeout } from "../timers.mjs";
+import { clearTimeout, monotonic, setTimeout } from "../timers.mjs";
 import { Calls } from "./calls.mjs";
 import { describeLimit, introduce } from "./ends.mjs";
 import { guardStrays } from "./guard.mjs";
@@ -47,6 +47,8 @@ class Link extends Peer {
     #called = 0; //  When the main thread was called; 0 if it has answered
     #busy = false; //  Whether it must answer before it gets more tasks
     #leaving = false;
+    #stopping = false; //  Whether the worker was told to stop, which the broker must know
+    #created = monotonic();
     #ready = false; //  Whether the broker has accepted this worker once
 
     constructor(port, { endpoint, keyFile, memory, isShared, guarded, bulks, ...settings }) {
@@ -99,7 +101,8 @@ class Link extends Peer {
     #allow(always = false) {
         if (this.#credit === this.#room && !always) return;
         this.#credit = this.#room;
-        this.send(stp.CREDIT, { c: this.#credit, z: this.slots, m: this.#unable || undefined });
+        const [m, x] = [this.#unable || undefined, this.#stopping ? 1 : undefined];
+        this.send(stp.CREDIT, { c: this.#credit, z: this.slots, m, x });
     }
 
     begin() {
@@ -119,7 +122,7 @@ class Link extends Peer {
             const some = t.slice(k, k + LIST_MOST);
             this.send(stp.READY, { ...fields, t: some, x: more, k: k || undefined });
         }
-        if (this.#unable) this.#allow(true);
+        if (this.#unable || this.#stopping) this.#allow(true);
         for (const r of this.#unsure.keys()) this.#transmit(r);
         for (const attempt of this.#held.values()) //  A new broker knows no progress
             [attempt.reported, attempt.fresh] = [0, Boolean(attempt.progress)];
@@ -198,7 +201,7 @@ class Link extends Peer {
 
     tick() {
         const current = super.tick();
-        if (!current) return current;
+        if (!current || this.#leaveIfAlone()) return false;
         const now = clock();
         if (this.#called && now > this.#called + BUSY) this.#busy = true;
         let stalls = false;
@@ -263,7 +266,7 @@ class Link extends Peer {
     }
 
     //  Takes messages of the main thread.
-    take({ duration, ended, progress, leave, resize }) {
+    take({ duration, ended, progress, leave, stopping, resize }) {
         [this.#called, this.#busy] = [0, false];
         this.#prefetch.duration = duration;
         if (resize) {
@@ -276,6 +279,10 @@ class Link extends Peer {
             [attempt.progress, attempt.fresh] = [[progress.done, progress.text, clock()], true];
         if (ended) this.#end(...ended);
         if (leave) this.#leave();
+        if (stopping) {
+            this.#stopping = true;
+            this.#allow(true);
+        }
         this.#collect();
         if (this.#held.size) this.#timer.refresh();
     }
@@ -329,6 +336,17 @@ class Link extends Peer {
         this.#leaving = true;
         this.#giveBack();
         this.#calls?.drain();
+    }
+
+    //  Leaves, and returns true, after the idle time without a broker if this worker holds nothing.
+    #leaveIfAlone() {
+        if (!this.idle || this.ready || this.holdsTasks()) return false;
+        const alone = monotonic() - Math.max(this.known, this.#created);
+        if (alone < Math.max(this.idle, stp.RECONNECT_MAX)) return false;
+        const warning = `stint: the idle worker leaves: ${this.explain()}`;
+        this.#port.postMessage({ warning, drain: true });
+        this.#finish({});
+        return true;
     }
 
     #look() {

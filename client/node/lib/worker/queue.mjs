@@ -120,6 +120,7 @@ export class Queue {
     //  Leaves as soon as the running tasks allow.
     drain() {
         this.leave();
+        this.#post({ stopping: true });
         this.#handOver();
     }
 

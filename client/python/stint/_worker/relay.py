@@ -72,6 +72,7 @@ class Relay(Peer):
         self._prefetch = Prefetch(most_waiting)
         self._away, self._trouble = 0, ""  # slots without a process, and why one has not started
         self._leaving = False
+        self._stopping = False  # True if the worker was told to stop, which the broker must know
         self._blocked = False  # True from a missed deadline until the worker sends anything
         self._allowed: wire.Fields = {}  # the last CREDIT
         self._identity, self._numbers = identity(), itertools.count(1)
@@ -92,6 +93,8 @@ class Relay(Peer):
     async def run(self) -> None:
         """Serves until the worker has left or is refused, and then sends "end"."""
         life = asyncio.create_task(self.live())
+        if idle := self._fields.get("idle"):
+            self._leave_if_alone(time.monotonic(), max(int(idle), wire.RECONNECT_MAX) / 1000)
         try:
             await asyncio.wait({life, self._left}, return_when=asyncio.FIRST_COMPLETED)
         finally:
@@ -102,6 +105,15 @@ class Relay(Peer):
             self._tell("end", str(error or ""), getattr(error, "code", ""))
         else:
             self._tell("end", f"{type(error).__name__}: {error}", "")
+
+    def _leave_if_alone(self, began: float, idle: float) -> None:
+        """Leaves after so many seconds without a broker, unless the worker holds anything."""
+        if self.ready or self.holds_tasks() or time.monotonic() < max(self.known, began) + idle:
+            self._loop.call_later(1, self._leave_if_alone, began, idle)
+        elif not self._left.done():
+            log.warning("the idle worker leaves: %s", self.absence())
+            self._tell("leave")
+            self._quit()
 
     def count_reserve(self) -> int:
         """Returns the waiting tasks if they suffice for a while, so that results can wait; or 0."""
@@ -132,6 +144,8 @@ class Relay(Peer):
 
     def _allow(self) -> None:
         allowed: wire.Fields = {"c": self._credit(), "z": self._slots}
+        if self._stopping:
+            allowed["x"] = 1
         if self._trouble and not self._count_usable():
             allowed["m"] = self._trouble
         if allowed != self._allowed:
@@ -317,6 +331,8 @@ class Relay(Peer):
                 self._prefetch.stop()
             elif what == "leave":
                 self._leaving = True
+            elif what == "stopping":
+                self._stopping = True
             elif what == "quit":
                 self._quit()
                 break

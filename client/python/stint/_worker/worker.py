@@ -141,6 +141,8 @@ class Worker:
             log.warning("the worker leaves when its running tasks have ended, %d are left; a second"
                         " signal ends it at once", running)
         self._is_leaving, self.is_cut_short = True, self.is_cut_short or at_once
+        if self._is_connected:
+            self._channel.send(("stopping",))
         self.drain()
         if at_once or not self._is_connected:
             self._quit()

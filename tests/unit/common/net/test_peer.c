@@ -25,6 +25,21 @@ Test (peer, what_is_sent_puts_off_the_beat_and_what_is_heard_the_end)
     cr_assert_eq (stint_peer_gone_at (&peer), 590);
 }
 
+Test (peer, a_busy_worker_reconnects_before_its_broker_gives_it_up)
+{
+    for (int64_t heard_at = 0; heard_at < 1000; heard_at++) {
+        stint_peer_t worker;
+        stint_peer_start (&worker, 0, 1000, 3);
+        stint_peer_heard (&worker, heard_at);
+        if (stint_peer_early_beat_at (&worker) <= heard_at)
+            stint_peer_sent (&worker, heard_at);
+        cr_assert_leq (stint_peer_early_gone_at (&worker) + 750, worker.sent_at + 3000);
+    }
+    stint_peer_t hasty;
+    stint_peer_start (&hasty, 0, 1000, 2);
+    cr_assert_eq (stint_peer_early_gone_at (&hasty), 2000);
+}
+
 Test (peer, a_stall_of_our_own_is_not_held_against_it)
 {
     stint_peer_t peer;

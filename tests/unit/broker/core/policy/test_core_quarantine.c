@@ -87,6 +87,24 @@ Test (core_quarantine, a_task_that_kills_its_workers_dies_and_a_hundred_beside_i
     cr_assert_eq (memcmp (text.data, words, text.size), 0);
 }
 
+Test (core_quarantine, a_task_is_never_blamed_for_an_announced_interruption)
+{
+    s_suspect (1);
+    for (uint64_t id = 1; id <= 6; id++) {
+        uint32_t worker = rig_worker (s_rig, id, 1);
+        rig_given (s_rig, worker, 1);
+        rig_ask (s_rig, worker, STP_CREDIT, "cx", 0, 1, 0);
+        s_lose (worker);
+        rig_deaf (s_rig);
+        cr_assert_eq (rig_task (s_rig, 1)->blame, 1);
+        cr_assert_eq (s_rig->core->totals.interrupted, id);
+    }
+    rig_crash (s_rig, s_rig->durable);
+    const task_t *task = rig_task (s_rig, 1);
+    cr_assert_eq (task->state, STINT_READY);
+    cr_assert_eq (s_rig->core->past.restarting [task->group].count, 1);
+}
+
 Test (core_quarantine, a_suspect_has_a_worker_to_itself_until_it_has_ended)
 {
     s_suspect (2);
