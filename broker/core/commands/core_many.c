@@ -261,6 +261,9 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
         effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
         return;
     }
+    //  The task may have continued since the client has looked up its key
+    if (message->command == STP_CANCEL && row_task (core, slot)->continued)
+        slot = unique_key_successor (core, out->asker, slot);
     if (!s_is_in (core, slot, reason_state (message->state)))
         s_accept (out, 0, message->id, EFFECTS_ALL);
     else if (!s_restart (core, now, message, slot, out))

@@ -164,7 +164,8 @@ static const char s_send_text [] =
     "--message NAME. Messages are consumed once, in order. Exits with 65 if the\n"
     "task is done or cancelled. GROUP/KEY identifies the task pushed with --unique\n"
     "KEY. With --create, concurrent senders reach the same task, whose id is printed.\n"
-    "If that task succeeds without reading the message, a new one gets it.\n\n"
+    "If that task reads such a message and succeeds before it reads this one, a new\n"
+    "task gets it.\n\n"
     "    stint send 17 approval yes\n"
     "    stint send orders/4711 approval yes\n"
     "    stint send carts/ann add apple --create ann\n";

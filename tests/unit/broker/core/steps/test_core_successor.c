@@ -298,6 +298,19 @@ Test (core_successor, an_entity_has_a_bounded_history)
                   16);
 }
 
+Test (core_successor, a_cancellation_reaches_the_task_that_has_continued)
+{
+    s_start (NULL, "priority", 8);
+    for (uint64_t task = 1; task <= 2; task++) {
+        s_continue ("dough");
+        s_succeed ();
+        s_take (task + 1);
+    }
+    rig_ask (s_it.rig, s_it.client, STP_CANCEL, "i", 1, 0, 0);
+    cr_assert_eq (rig_task (s_it.rig, 1)->state, STINT_DONE);
+    cr_assert_eq (rig_task (s_it.rig, 3)->state, STINT_CANCELLED);
+}
+
 Test (core_successor, the_retry_that_follows_a_given_result_leaves_the_task_waiting)
 {
     s_start (NULL, "priority", 8);
