@@ -52,6 +52,9 @@ struct launches {
     uint64_t echoed;               //  Serial of the last report that the broker has
     uint64_t wanted;               //  Pending launches that the broker asks for
     uint32_t failures;             //  Failed launches since a worker last connected
+    int64_t retry_at;              //  End of the pool's last backoff
+    uint64_t unfailed;             //  Launches since the last failure
+    bool backs_off;                //  The pool as a whole is in backoff
     bool blind;                    //  The last survey had no answer
     bool oriented;                 //  The pool has had a survey that lacked no worker
     bool proven;                   //  A launched worker has connected
@@ -75,6 +78,7 @@ launches_new (const launches_settings_t *settings)
     launches_t *self = stint_make (1, sizeof (launches_t));
     self->settings = *settings;
     self->size = settings->max;
+    self->unfailed = STINT_PLACES_MAX;
     self->blind = true;
     return self;
 }
@@ -124,7 +128,40 @@ s_backoff (uint32_t failures)
     return backoff_ms < LAUNCHES_BACKOFF_MAX_MS ? backoff_ms : LAUNCHES_BACKOFF_MAX_MS;
 }
 
-//  Counts a launch as failed, and returns the backoff of its place.
+//  The pool cannot tell a dead host from a scheduler that refuses all jobs. Its backoff
+//  grows only linearly, so that a few dead hosts in a row cost little time.
+
+static void
+s_back_off (launches_t *self, int64_t now)
+{
+    int64_t backoff_ms = (int64_t) self->failures * LAUNCHES_BACKOFF_MS;
+    self->retry_at =
+        now + (backoff_ms < LAUNCHES_BACKOFF_MAX_MS ? backoff_ms : LAUNCHES_BACKOFF_MAX_MS);
+    self->backs_off = true;
+    self->unfailed = self->allowance = 0;
+}
+
+//  Old failures are forgotten, or a pool whose demand has passed to another one would never
+//  get it back.
+
+static void
+s_end_backoff (launches_t *self, int64_t now)
+{
+    self->backs_off &= now < self->retry_at;
+    if (self->settings.remote
+        && now - self->retry_at >= LAUNCHES_FORGET_LIMITS * self->settings.limit_ms)
+        self->failures = 0;
+}
+
+static int64_t
+s_retry_ms (const launches_t *self, const s_place_t *place, int64_t now)
+{
+    return (self->backs_off && self->retry_at > place->retry_at ? self->retry_at
+                                                                : place->retry_at)
+           - now;
+}
+
+//  Counts a launch as failed, and returns the time until its place may be tried again.
 
 static int64_t
 s_fail (launches_t *self, s_place_t *place, int64_t now)
@@ -132,13 +169,18 @@ s_fail (launches_t *self, s_place_t *place, int64_t now)
     self->failures++;
     place->launch.failed = true;
     place->retry_at = now + s_backoff (++place->failures);
-    return place->retry_at - now;
+    if (self->settings.remote)
+        s_back_off (self, now);
+    return s_retry_ms (self, place, now);
 }
 
+//  A job that ends makes room under a submit limit, so the pool may try again at once.
+
 static void
-s_release (s_place_t *place)
+s_release (launches_t *self, s_place_t *place)
 {
     assert (place->launch.command == S_NO_COMMAND);
+    self->backs_off &= place->launch.failed;
     place->launch = (s_launch_t){.state = place->launch.failed ? STINT_LAUNCH_FAILED
                                                                : STINT_LAUNCH_GONE};
 }
@@ -146,11 +188,11 @@ s_release (s_place_t *place)
 //  Frees the place of a worker that has run.
 
 static void
-s_retire (s_place_t *place)
+s_retire (launches_t *self, s_place_t *place)
 {
     if (!place->launch.failed)
         place->failures = 0;
-    s_release (place);
+    s_release (self, place);
 }
 
 static bool
@@ -168,7 +210,7 @@ s_recall (const launches_t *self, s_launch_t *launch)
     launch->due_at = launch->command ? launch->requested_at + SUBMIT_MS : 0;
 }
 
-//  Gives up a pending launch, and returns the backoff of its place.
+//  Gives up a pending launch, and returns the time until its place may be tried again.
 
 static int64_t
 s_give_up (launches_t *self, s_place_t *place, int64_t now)
@@ -177,7 +219,7 @@ s_give_up (launches_t *self, s_place_t *place, int64_t now)
     if (s_can_recall (self, &place->launch))
         s_recall (self, &place->launch);
     else
-        s_release (place);
+        s_release (self, place);
     return backoff_ms;
 }
 
@@ -185,13 +227,13 @@ s_give_up (launches_t *self, s_place_t *place, int64_t now)
 //  Commands that have ended
 
 static int64_t
-s_on_recall_ended (s_place_t *place, bool success, int64_t now)
+s_on_recall_ended (launches_t *self, s_place_t *place, bool success, int64_t now)
 {
     s_launch_t *launch = &place->launch;
     if (launch->state != STINT_LAUNCH_RECALLED)  //  The worker has connected after all
         return 0;
     if (success) {
-        s_release (place);
+        s_release (self, place);
         return 0;
     }
     launch->due_at = now + s_backoff (++launch->recall_failures);
@@ -201,14 +243,14 @@ s_on_recall_ended (s_place_t *place, bool success, int64_t now)
 //  Handles the end of the launch command of a launch that is being recalled.
 
 static void
-s_on_withdrawn (const launches_t *self, s_place_t *place, bool success)
+s_on_withdrawn (launches_t *self, s_place_t *place, bool success)
 {
     if (self->settings.recalls)
         place->launch.due_at = 0;
     else if (success && !place->launch.terminated && !place->launch.failed)
         place->launch.state = STINT_LAUNCH_QUEUED;  //  Nothing can withdraw it now
     else
-        s_release (place);
+        s_release (self, place);
 }
 
 //  A command that fails may still have submitted its job, so the launch is recalled.
@@ -228,7 +270,7 @@ launches_ended (launches_t *self, uint32_t number, bool success, int64_t now)
     assert (command != S_NO_COMMAND);
     place->launch.command = S_NO_COMMAND;
     if (command == S_RECALL_COMMAND)
-        return s_on_recall_ended (place, success, now);
+        return s_on_recall_ended (self, place, success, now);
     if (place->launch.state == STINT_LAUNCH_RECALLED) {
         s_on_withdrawn (self, place, success);
         return 0;
@@ -239,7 +281,7 @@ launches_ended (launches_t *self, uint32_t number, bool success, int64_t now)
         !success && !self->stopping && now - place->launch.requested_at < LIVED_MS;
     int64_t backoff_ms = crashed ? s_fail (self, place, now) : 0;
     if (!self->settings.remote)
-        s_retire (place);
+        s_retire (self, place);
     return backoff_ms;
 }
 
@@ -264,6 +306,13 @@ s_may_adopt (const launches_t *self, const s_place_t *place)
            && place->seen.claim != STINT_PLACE_TAKEN;
 }
 
+static void
+s_on_connected (launches_t *self)
+{
+    self->failures = 0;
+    self->backs_off = false;
+}
+
 //  `is_new` is true if a worker has registered since the last survey.
 
 static void
@@ -281,7 +330,7 @@ s_see_present (launches_t *self, s_place_t *place, bool is_new)
         && launch->state == STINT_LAUNCH_REQUESTED)
         return;
     if (!draining && launch->state != STINT_LAUNCH_CONNECTED)
-        self->failures = 0;
+        s_on_connected (self);
     self->proven |= self->settings.remote && stint_launch_is_pending (launch->state);
     launch->state = draining ? STINT_LAUNCH_DRAINING : STINT_LAUNCH_CONNECTED;
     //  Only the broker knows whether the worker of an inherited launch stays
@@ -295,13 +344,13 @@ s_see_present (launches_t *self, s_place_t *place, bool is_new)
 //  command may hang, as ssh does when its host dies.
 
 static void
-s_see_departed (const launches_t *self, s_place_t *place, int64_t now)
+s_see_departed (launches_t *self, s_place_t *place, int64_t now)
 {
     s_launch_t *launch = &place->launch;
     bool recalls = self->settings.recalls;
     launch->state = STINT_LAUNCH_DRAINING;
     if (!launch->command && (place->seen.left || !recalls))
-        s_retire (place);
+        s_retire (self, place);
     else if (launch->due_at == NEVER)
         launch->due_at = now + (recalls ? LOST_MS : self->settings.limit_ms);
     else if (recalls && now >= launch->due_at && launch->command != S_RECALL_COMMAND)
@@ -315,7 +364,7 @@ s_see_absent (launches_t *self, s_place_t *place, bool visited, int64_t now)
 {
     stint_launch_state_t state = place->launch.state;
     if (visited && self->settings.remote && stint_launch_is_pending (state)) {
-        self->failures = 0;
+        s_on_connected (self);
         s_see_departed (self, place, now);
     }
     else if (state == STINT_LAUNCH_CONNECTED || state == STINT_LAUNCH_DRAINING)
@@ -399,7 +448,7 @@ s_room (const launches_t *self, const launches_counts_t *counts)
 {
     const launches_settings_t *settings = &self->settings;
     uint32_t used = counts->occupied + counts->foreign, room = 0;
-    if (self->stopping || self->standby
+    if (self->stopping || self->standby || self->backs_off
         || counts->useless > counts->serving + settings->remote)
         return 0;
     for (const s_place_t *place = self->places; place < self->places + settings->max;
@@ -435,6 +484,8 @@ s_best_place (launches_t *self)
     return best;
 }
 
+//  After a failure the pool doubles from one launch again, however many workers it has.
+
 static uint32_t
 s_allowance (const launches_t *self, const launches_counts_t *counts)
 {
@@ -442,7 +493,10 @@ s_allowance (const launches_t *self, const launches_counts_t *counts)
     uint32_t step = self->proven && !self->failures ? FIRST_STEP : 1;
     if (!self->failures && step < self->settings.min)
         step = self->settings.min;
-    return size > step ? size : step;
+    step = size > step ? size : step;
+    if (self->unfailed < step)
+        return self->unfailed > 0 ? (uint32_t) self->unfailed : 1;
+    return step;
 }
 
 //  While launches fail, the pool tries its places more slowly.
@@ -459,6 +513,7 @@ s_grow (launches_t *self, const launches_counts_t *counts, int64_t now)
     if (self->allowance == 0)
         return (launches_action_t){.verb = LAUNCHES_NOTHING};
     self->allowance--;
+    self->unfailed++;
     s_place_t *place = s_best_place (self);
     place->launch = (s_launch_t){.state = STINT_LAUNCH_REQUESTED,
                                  .command = S_LAUNCH_COMMAND,
@@ -591,6 +646,7 @@ launches_action_t
 launches_next (launches_t *self, int64_t now)
 {
     uint32_t standing = 0;
+    s_end_backoff (self, now);
     s_recall_surplus (self, now);
     for (uint32_t index = 0; index < self->size; index++) {
         s_place_t *place = &self->places [index];
@@ -599,7 +655,7 @@ launches_next (launches_t *self, int64_t now)
         launches_verb_t verb = s_tend (self, place, excess, now);
         if (verb != LAUNCHES_NOTHING)
             return (launches_action_t){verb, index + 1,
-                                       .backoff_ms = place->retry_at - now};
+                                       .backoff_ms = s_retry_ms (self, place, now)};
     }
     launches_counts_t counts = launches_count (self);
     return s_grow (self, &counts, now);

@@ -8,8 +8,7 @@
 //  These invariants hold:
 //
 //  1. A place is not used again while a command runs for it, its worker is connected, or
-//  its
-//     recall has not succeeded. So no launch makes a pool exceed its maximum.
+//     its recall has not succeeded. So no launch makes a pool exceed its maximum.
 //  2. A recall begins only when the broker has the state "recalled" and does not know the
 //     worker. The broker then gives that worker no task, so a recall interrupts none.
 //  3. A pool never ends an idle worker. The broker does, because only it knows that no task
@@ -28,7 +27,8 @@
 #define LAUNCHES_PACE_MS 250      //  Interval in which a pool may double
 #define LAUNCHES_SURVEY_MS 1000   //  Longest time between two turns
 #define LAUNCHES_BACKOFF_MS 1000  //  First backoff of a place; doubles with each failure
-#define LAUNCHES_BACKOFF_MAX_MS 60000  //  Longest backoff
+#define LAUNCHES_BACKOFF_MAX_MS 60000  //  Longest backoff of a place or of the pool
+#define LAUNCHES_FORGET_LIMITS 10  //  Failures are forgotten after so many launch limits
 #define LAUNCHES_SURPLUS_MS 10000  //  Longest wait before an unneeded launch is recalled
 
 typedef struct launches launches_t;
@@ -58,7 +58,7 @@ typedef struct {
     launches_verb_t verb;  //  What to do
     uint32_t number;       //  Number of the place
     bool stays;            //  The worker to be started gets no idle time
-    int64_t backoff_ms;    //  Backoff of the place whose launch has expired
+    int64_t backoff_ms;    //  Time until the place of an expired launch is tried again
 } launches_action_t;
 
 typedef struct {

@@ -111,6 +111,8 @@ pool_report (core_t *core, int64_t now, uint32_t session, stint_bytes_t map)
     bool known = pool->report.slots > 0;  //  After a restart, the states are not news
     if (known)
         s_note_deaths (core, now, pool, &report);
+    if (report.failures != pool->report.failures)
+        pool->failed_at = now;
     pool->pending = 0;
     for (uint32_t place = 0; place < report.places || place < pool->report.places;
          place++) {

@@ -60,10 +60,20 @@ s_fits (const core_t *core, uint32_t session, uint32_t group, uint32_t need)
 //  The pools
 
 static bool
+s_fails (const pool_row_t *pool)
+{
+    return pool->report.failures > 0;
+}
+
+//  Failing pools take turns, because any of them may have recovered.
+
+static bool
 s_goes_before (const core_t *core, const pool_row_t *one, const pool_row_t *other)
 {
-    if (one->report.failures != other->report.failures)
-        return one->report.failures < other->report.failures;
+    if (s_fails (one) != s_fails (other))
+        return s_fails (other);
+    if (s_fails (one) && one->failed_at != other->failed_at)
+        return one->failed_at < other->failed_at;
     if (one->report.remote != other->report.remote)
         return !one->report.remote;
     return s_offers (core, one->session)->all.count
@@ -279,15 +289,28 @@ s_pack_pool (s_plan_t *self, const pool_row_t *pool, uint64_t most)
     return count;
 }
 
+//  Fills the pending launches of the failing pools, or of the others. Returns how many
+//  launches of the asker get a task.
+
+static uint32_t
+s_pack_pending (s_plan_t *self, bool failing)
+{
+    uint32_t count = 0;
+    for (uint32_t at = 0; at < self->pool_count; at++) {
+        const pool_row_t *pool = self->pools [at];
+        uint32_t used =
+            s_fails (pool) == failing ? s_pack_pool (self, pool, pool->pending) : 0;
+        count += pool == self->asker ? used : 0;
+    }
+    return count;
+}
+
 static uint32_t
 s_pack_all (s_plan_t *self)
 {
-    uint32_t count = 0;
     s_pack_connected (self);
-    for (uint32_t at = 0; at < self->pool_count; at++) {
-        uint32_t used = s_pack_pool (self, self->pools [at], self->pools [at]->pending);
-        count += self->pools [at] == self->asker ? used : 0;
-    }
+    uint32_t count = s_fails (self->asker) ? s_pack_pending (self, true) : 0;
+    count += s_pack_pending (self, false);
     for (uint32_t at = 0; at < self->pool_count && self->pools [at] != self->asker; at++)
         s_pack_pool (self, self->pools [at], self->pools [at]->report.room);
     return count + s_pack_pool (self, self->asker, self->asker->report.room);

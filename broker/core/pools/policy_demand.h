@@ -9,8 +9,11 @@
 //  3. into the workers that pools could still launch.
 //
 //  Steps 2 and 3 take the pools in one order, so that two pools do not launch a worker for
-//  the same task: fewer recent failures, then local before remote, then fewer offers (plain
-//  tasks do not start a GPU worker), then the older pool.
+//  the same task: no recent failure, or else the older last failure, then local before
+//  remote, then fewer offers (plain tasks do not start a GPU worker), then the older pool.
+//
+//  A pool without failures ignores the launches of failing pools in step 2. These keep
+//  their launches too, and the worker that connects first gets the task.
 
 #ifndef POOLS_POLICY_DEMAND_H
 #define POOLS_POLICY_DEMAND_H

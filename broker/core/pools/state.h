@@ -18,6 +18,7 @@ typedef struct {
     char name [STINT_GROUP_MAX + 1];      //  Name of the pool
     char group [STINT_GROUP_MAX + 1];     //  Name of its first group
     uint32_t pending;                     //  Requested and queued launches in the report
+    int64_t failed_at;                    //  When its number of failures last changed
     stint_launch_report_t report;         //  Last report
     int64_t since [STINT_PLACES_MAX];     //  When each place entered its state
     uint64_t arrived [STINT_PLACES_MAX];  //  Last worker that registered in each place

@@ -138,6 +138,62 @@ Test (launches, each_place_backs_off_alone_and_the_minimum_moves_to_a_live_one)
     }
 }
 
+//  Fills a submit limit of two jobs, and has the next two launches refused.
+
+static void
+s_reach_submit_limit (void)
+{
+    s_begin (2, 100, false);
+    s_turn (0, 99);
+    s_survey.places [0].presence = s_survey.places [1].presence = SURVEY_SERVING;
+    cr_assert_str_eq (s_turn (1000, 2), "start 3 start 4");
+    cr_assert_eq (s_exit (3, 1), 1000);
+    cr_assert_eq (s_exit (4, 1), 2000);
+}
+
+Test (launches, a_refused_pool_backs_off_as_a_whole_by_a_second_for_each_failure)
+{
+    s_reach_submit_limit ();
+    for (uint32_t failures = 2; failures < 70; failures++) {
+        int64_t until = s_now + (failures < 60 ? failures : 60) * 1000;
+        cr_assert_str_eq (s_turn (until - 1, 99), "");
+        cr_assert_eq (launches_report (s_pool)->room, 0, "other pools get the tasks");
+        s_turn (until, 99);
+        cr_assert_eq (launches_count (s_pool).pending, 1);
+        s_exit (failures + 3, 1);
+    }
+}
+
+Test (launches, a_worker_that_exits_ends_the_backoff_and_the_pool_doubles_from_one)
+{
+    s_reach_submit_limit ();
+    s_survey.places [1] = (survey_place_t){.left = true};
+    s_exit (2, 0);
+    cr_assert_str_eq (s_turn (1250, 99), "keep 2");
+    s_survey.places [1].presence = SURVEY_SERVING;
+    cr_assert_str_eq (s_turn (2250, 99), "start 5");
+    cr_assert_str_eq (s_turn (2500, 99), "start 6 start 7");
+}
+
+Test (launches, a_late_launch_is_not_replaced_before_the_broker_knows_of_the_failure)
+{
+    s_begin (0, 9, false);
+    s_turn (0, 1);
+    s_exit (1, 0);
+    cr_assert_str_eq (s_turn (LIMIT_MS, 1), "expired 1");
+}
+
+Test (launches, failures_are_forgotten_after_ten_launch_limits)
+{
+    s_begin (0, 1, false);
+    s_turn (0, 1);
+    int64_t until = s_exit (1, 1) + 10 * LIMIT_MS;
+    s_turn (until - 1, 0);
+    cr_assert_eq (launches_report (s_pool)->failures, 1);
+    s_turn (until, 0);
+    cr_assert_eq (launches_report (s_pool)->failures, 0);
+}
+
 Test (launches, a_late_launch_keeps_its_place_until_its_recall_succeeds)
 {
     s_queue_one (true);

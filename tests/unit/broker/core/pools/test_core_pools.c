@@ -219,8 +219,22 @@ Test (core_pools, two_pools_share_the_tasks)
     s_report (cpu,
               (stint_launch_report_t){
                   .slots = 1, .room = 7, .failures = 1, .states = {STINT_LAUNCH_QUEUED}});
-    cr_assert (s_wanted (gpu) == 2 && s_wanted (cpu) == 1,
-               "a failing pool keeps only its launches");
+    cr_assert (s_wanted (gpu) == 3 && s_wanted (cpu) == 1,
+               "a failing pool keeps only its launches, and nobody waits for them");
+}
+
+Test (core_pools, failing_pools_take_turns)
+{
+    uint32_t spot = s_pool ("spot", 1, "");
+    uint32_t paid = s_pool ("paid", 1, "");
+    s_push (1, NULL, NULL);
+    s_report (paid, (stint_launch_report_t){.slots = 1, .room = 8, .failures = 30});
+    s_pass (1);
+    s_report (spot, (stint_launch_report_t){.slots = 1, .room = 8, .failures = 1});
+    cr_assert (s_wanted (spot) == 0 && s_wanted (paid) == 1);
+    s_pass (1);
+    s_report (paid, (stint_launch_report_t){.slots = 1, .room = 8, .failures = 31});
+    cr_assert (s_wanted (spot) == 1 && s_wanted (paid) == 0);
 }
 
 Test (core_pools,
