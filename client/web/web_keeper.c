@@ -54,6 +54,7 @@ struct web_keeper {
     int64_t histogram_at;    //  When to ask for histograms next
     int64_t histogram_ms;    //  How long that usually takes
     uint64_t slots;          //  Tasks that all workers can run at once
+    stint_writer_t pools;    //  Packed rows of the workers that are pools
 };
 
 static int64_t
@@ -92,17 +93,27 @@ s_ask_groups (web_keeper_t *self, web_snapshot_t *snapshot)
 
 //  Adds up how many tasks all workers can run at once. A worker can serve several groups,
 //  so the slots of the groups are more. An older broker knows only what they can hold.
+//  Also keeps the rows of the pools.
 
 static stint_status_t
-s_ask_slots (web_keeper_t *self)
+s_ask_workers (web_keeper_t *self)
 {
     uint64_t slots = 0;
+    stint_writer_t pools = {0};
     pages_t pages = {.client = self->client, .query = {.what = "workers"}};
-    for (stint_bytes_t worker; pages_row (&pages, &worker);)
+    for (stint_bytes_t worker; pages_row (&pages, &worker);) {
         slots += answer_number (
             worker, answer_has_number (worker, FIELD_SLOTS) ? FIELD_SLOTS : FIELD_CAPACITY);
-    if (pages.status == STINT_OK)
-        self->slots = slots;
+        if (answer_has_number (worker, FIELD_MAX_WORKERS))
+            stint_write_raw (&pools, worker);
+    }
+    if (pages.status != STINT_OK) {
+        stint_writer_clear (&pools);
+        return pages.status;
+    }
+    stint_writer_clear (&self->pools);
+    self->pools = pools;
+    self->slots = slots;
     return pages.status;
 }
 
@@ -115,7 +126,7 @@ s_ask_rest (web_keeper_t *self, web_ask_t *ask)
     int64_t began = stint_clock_ms ();
     stint_status_t status = alerts_end (&self->alerts, self->client);
     if (status == STINT_OK)
-        status = s_ask_slots (self);
+        status = s_ask_workers (self);
     if (status != STINT_OK)
         return status;
     ask->alerts = web_alerts_new (&self->alerts);
@@ -155,6 +166,8 @@ s_complete (web_keeper_t *self, web_ask_t *ask, int64_t now)
     snapshot->at = now;
     snapshot->time = s_time_of_day ();
     snapshot->slots = self->slots;
+    if (self->pools.size > 0)
+        stint_write_raw (&snapshot->pools, stint_writer_bytes (&self->pools));
     if (self->metrics && now >= self->histogram_at)
         ask->histograms = s_ask_histograms (self);
 }
@@ -253,6 +266,7 @@ s_run (void *argument)
         }
     }
     stint_client_destroy (&self->client);
+    stint_writer_clear (&self->pools);
     alerts_clear (&self->alerts);
     return NULL;
 }

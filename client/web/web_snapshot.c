@@ -33,6 +33,7 @@ web_snapshot_destroy (web_snapshot_t **self_p)
         return;
     stint_writer_clear (&self->status);
     stint_writer_clear (&self->rows);
+    stint_writer_clear (&self->pools);
     free (self->groups);
     free (self);
     *self_p = NULL;

@@ -33,7 +33,7 @@
     GAUGE (SLOTS, "slots", 12, "stint_slots", NULL, false,                                 \
            "Tasks that the workers of the group can run at once.")                         \
     GAUGE (WANTED, "wanted", 13, "stint_slots_wanted", NULL, false,                        \
-           "Slots needed for the group's backlog; intended for autoscalers.")              \
+           "Slots needed for arriving tasks and the backlog; intended for autoscalers.")   \
     GAUGE (PAUSED, "paused", 10, "stint_group_paused", NULL, false,                        \
            "1 if the group is paused and starts no tasks.")                                \
     GAUGE (PUT_OFF_OVER, "put_off_over", 9, "stint_put_off_overdue_seconds", NULL, true,   \
@@ -64,6 +64,7 @@ typedef struct {
 typedef struct {
     stint_writer_t status;  //  The broker's answer to "status", without the groups
     stint_writer_t rows;    //  Packed rows of all groups
+    stint_writer_t pools;   //  Packed rows of the workers that are pools, one after another
     web_group_t *groups;    //  Groups, sorted by name
     uint32_t count;         //  Number of groups
     uint64_t epoch;         //  Start of the broker to which the snapshot belongs

@@ -7,6 +7,7 @@
 
 #define NUMBERS(X)                                                                         \
     X (serial) X (slots) X (max) X (room) X (failures) X (remote) X (stopping)
+#define TOTALS(X) X (launched) X (failed)
 
 #define WRITE(name)                                                                        \
     stint_write_text (out, #name);                                                         \
@@ -39,6 +40,9 @@ stint_launch_write (const stint_launch_report_t *report, stint_writer_t *out)
     NUMBERS (WRITE)
     stint_write_text (out, "states");
     stint_write_bytes (out, (stint_bytes_t){report->states, report->places});
+    if (report->launched > 0) {
+        TOTALS (WRITE)
+    }
     if (report->died > 0)
         s_write_deaths (report, out);
     stint_write_map_close (out, map);
@@ -97,6 +101,7 @@ stint_launch_read (stint_launch_report_t *report, stint_bytes_t map)
         valid = states.data [at] < STINT_LAUNCH_STATE_COUNT;
     }
     NUMBERS (READ)
+    TOTALS (READ)
     return valid && s_read_deaths (report, map) && report->slots >= 1
            && report->slots <= STINT_CAPACITY_MAX && report->room <= report->max
            && report->max <= STINT_PLACES_MAX;

@@ -61,6 +61,8 @@ typedef struct {
     uint64_t max;       //  Most workers
     uint64_t room;      //  Further workers that the pool could launch now
     uint64_t failures;  //  Launches that have failed since a worker last connected
+    uint64_t launched;  //  Launches since the pool has started
+    uint64_t failed;    //  Those of them that have failed
     uint64_t remote;    //  1: the pool has a launch command
     uint64_t stopping;  //  1: the pool only waits for its workers to exit
     uint64_t places;    //  Number of `states`; all later places are free

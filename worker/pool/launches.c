@@ -51,6 +51,8 @@ struct launches {
     stint_launch_report_t report;  //  The last report
     uint64_t echoed;               //  Serial of the last report that the broker has
     uint64_t wanted;               //  Pending launches that the broker asks for
+    uint64_t launched;             //  All launches
+    uint64_t failed;               //  All failed launches
     uint32_t failures;             //  Failed launches since a worker last connected
     int64_t retry_at;              //  End of the pool's last backoff
     uint64_t unfailed;             //  Launches since the last failure
@@ -167,6 +169,7 @@ static int64_t
 s_fail (launches_t *self, s_place_t *place, int64_t now)
 {
     self->failures++;
+    self->failed++;
     place->launch.failed = true;
     place->retry_at = now + s_backoff (++place->failures);
     if (self->settings.remote)
@@ -514,6 +517,7 @@ s_grow (launches_t *self, const launches_counts_t *counts, int64_t now)
         return (launches_action_t){.verb = LAUNCHES_NOTHING};
     self->allowance--;
     self->unfailed++;
+    self->launched++;
     s_place_t *place = s_best_place (self);
     place->launch = (s_launch_t){.state = STINT_LAUNCH_REQUESTED,
                                  .command = S_LAUNCH_COMMAND,
@@ -678,6 +682,8 @@ launches_report (launches_t *self)
                                     .max = self->settings.max,
                                     .room = s_room (self, &counts),
                                     .failures = self->failures,
+                                    .launched = self->launched,
+                                    .failed = self->failed,
                                     .remote = self->settings.remote,
                                     .stopping = self->stopping,
                                     .places = self->size,

@@ -73,6 +73,19 @@ s_count_run (const core_t *core, int64_t now, const task_t *task)
     row_need (core, need)->ended_at = now;
 }
 
+//  Counts attempts that are about to begin as flow. Prefetched tasks use no slot.
+
+static inline void
+s_count_starts (const core_t *core, int64_t now, uint32_t slot, uint32_t count)
+{
+    group_t *group = row_group (core, slot);
+    uint32_t busy = group->counts [STINT_RUNNING] + count;
+    if (group->prefetch > 0 && busy > group->slots - group->prefetch)
+        busy = (uint32_t) (group->slots - group->prefetch);
+    demand_start (&group->demand, count, group->counts [STINT_READY] - count, busy,
+                  GROUPS_SETTING (&core->groups, slot, goal), now);
+}
+
 //  Takes the tokens for attempts that are about to begin, and counts them. Returns the
 //  first of their fences.
 
@@ -85,6 +98,7 @@ s_prepare (core_t *core, int64_t now, const uint32_t *tasks, uint32_t count)
     group_t *group = row_group (core, row_task (core, tasks [0])->group);
     if (group->counts [STINT_RUNNING] == 0)
         demand_begin (&group->demand, now);
+    s_count_starts (core, now, row_task (core, tasks [0])->group, count);
     s_count_waits (core, now, tasks, count, group);
     return fence;
 }

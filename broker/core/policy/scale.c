@@ -16,15 +16,18 @@ typedef struct {
     int64_t least;    //  Least surplus of slots in any group; below 0: a group lacks slots
 } s_sum_t;
 
+//  With `present`, returns no more slots than there are tasks for them now.
+
 static uint64_t
-s_wanted (const core_t *core, int64_t now, uint32_t session, uint32_t slot)
+s_wanted (const core_t *core, int64_t now, uint32_t session, uint32_t slot, bool present)
 {
     const group_t *group = row_group (core, slot);
     uint64_t ready = backlog_count (core, now, slot, session);
     //  Tasks with timed leases need no slots of a session
     uint64_t running = group->counts [STINT_RUNNING] - (session ? group->leased.count : 0);
-    return demand_slots (&group->demand, ready + running, running,
-                         GROUPS_SETTING (&core->groups, slot, goal), now);
+    uint64_t wanted = demand_with_flow (&group->demand, ready, running,
+                                        GROUPS_SETTING (&core->groups, slot, goal), now);
+    return present && wanted > ready + running ? ready + running : wanted;
 }
 
 //  Adds a group that needs `wanted` slots.
@@ -60,7 +63,7 @@ scale_of_session (const core_t *core, int64_t now, uint32_t session)
     const subscription_t *own = sessions_subscriptions (&core->sessions, session);
     s_sum_t sum = {.least = INT64_MAX};
     for (uint32_t at = 0; at < row_session (core, session)->groups; at++) {
-        uint64_t wanted = s_wanted (core, now, session, own [at].group);
+        uint64_t wanted = s_wanted (core, now, session, own [at].group, true);
         s_add (&sum, row_group (core, own [at].group), wanted);
     }
     return s_scale (&sum);
@@ -69,7 +72,7 @@ scale_of_session (const core_t *core, int64_t now, uint32_t session)
 scale_t
 scale_of_group (const core_t *core, int64_t now, uint32_t group)
 {
-    return (scale_t){s_wanted (core, now, 0, group), row_group (core, group)->slots};
+    return (scale_t){s_wanted (core, now, 0, group, false), row_group (core, group)->slots};
 }
 
 //  Returns true when the groups of a worker would have enough slots without this worker.
@@ -83,7 +86,7 @@ s_is_spare (const core_t *core, int64_t now, uint32_t slot)
     s_sum_t sum = {.least = INT64_MAX};
     for (uint32_t at = 0; at < session->groups; at++) {
         const group_t *group = row_group (core, own [at].group);
-        uint64_t wanted = s_wanted (core, now, slot, own [at].group);
+        uint64_t wanted = s_wanted (core, now, slot, own [at].group, false);
         uint64_t running = group->counts [STINT_RUNNING];
         s_add (&sum, group, wanted > running ? wanted : running);
     }

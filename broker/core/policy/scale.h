@@ -26,10 +26,11 @@ typedef struct {
 } scale_t;
 
 //  Returns the needed and existing slots of all groups that a session serves. Tasks that
-//  need more than the session's worker offers are left out.
+//  need more than the session's worker offers are left out. A program starts workers by
+//  these numbers, so they ask for no more slots than there are tasks.
 scale_t scale_of_session (const core_t *core, int64_t now, uint32_t session);
 
-//  Returns the needed and existing slots of one group, for all of its tasks that may run.
+//  Returns the needed and existing slots of one group, for its flow and its backlog.
 scale_t scale_of_group (const core_t *core, int64_t now, uint32_t group);
 
 //  Tells a worker to exit when it was not needed for its idle time. Called with each

@@ -19,7 +19,7 @@ typedef struct {
 
 typedef struct {
     uint32_t slot;       //  Slot of the group
-    int64_t lacking;     //  Further slots that the whole group needs to meet its goal
+    int64_t lacking;     //  Further slots that the whole group needs, with its flow
     s_class_t *classes;  //  Classes that have tasks to pack
     uint32_t count;      //  Number of classes
 } s_group_t;
@@ -199,8 +199,12 @@ s_add_group (s_plan_t *self, uint32_t slot)
     uint64_t tasks = s_add_needs (self, group, &backlog, true);
     tasks += s_add_class (self, group, &backlog, 0);
     tasks += s_add_needs (self, group, &backlog, false);
-    group->lacking =
-        s_lacking (self, slot, tasks, row_group (self->core, slot)->counts [STINT_RUNNING]);
+    const group_t *row = row_group (self->core, slot);
+    uint64_t running = row->counts [STINT_RUNNING];
+    uint64_t wanted =
+        demand_with_flow (&row->demand, tasks, running,
+                          GROUPS_SETTING (&self->core->groups, slot, goal), self->now);
+    group->lacking = (int64_t) wanted - (int64_t) running;
 }
 
 static void

@@ -1,8 +1,8 @@
 //  pools/policy_demand: computes how many more workers a pool should have
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The tasks that could start now (backlog.h), as far as the goal of their group asks for
-//  slots (demand.h), are packed first-fit into workers, by slots and offers:
+//  The tasks that could start now (backlog.h), as far as the goal and the flow of their
+//  group ask for slots (demand.h), are packed first-fit into workers, by slots and offers:
 //
 //  1. into the free slots of connected workers;
 //  2. into the workers that pools have launched, and that have not connected yet;

@@ -55,6 +55,11 @@
     NUMBER (stopping, pool->report.stopping, "1: it only waits for its workers to exit")   \
     NUMBER (standby, pool_stands_by (core, pool),                                          \
             "1: it waits until an older pool of the same name stops")                      \
+    NUMBER (launches_begun, pool->report.launched,                                         \
+            "launches since it started; 0 from an older pool")                             \
+    NUMBER (launches_failed, pool->report.failed, "how many of these have failed")         \
+    NUMBER (launches_failing, pool->report.failures,                                       \
+            "launches that have failed since a worker last connected")                     \
     PART (launches, s_launches (pool, now, out),                                           \
           "its launches, each with the `number` of its place, its `state`, and the "       \
           "milliseconds `since` it entered that state")

@@ -84,7 +84,7 @@
     NUMBER (slots, group->slots - group->prefetch + leases_slots (group),                  \
             "tasks that the group's workers can run at once")                              \
     NUMBER (wanted, scale_of_group (core, now, slot).wanted,                               \
-            "slots needed for the backlog")                                                \
+            "slots needed for the arriving tasks and the backlog")                         \
     NUMBER (unmet, s_unmet (core, slot), "ready tasks whose needs no free worker meets")
 
 //  A group with tasks whose last attempt has failed, also if they run again.

@@ -400,7 +400,7 @@ static const char s_status_text [] =
     "    DONE      successful tasks whose results are still stored\n"
     "    FINISHED  tasks that have succeeded since the group was created\n"
     "    FAILED    tasks that have died since the group was created\n"
-    "    WANTED    slots needed to finish the backlog within the group's goal\n";
+    "    WANTED    slots needed for arriving tasks, and for the backlog within the goal\n";
 
 const command_t command_status = {
     .name = "status",

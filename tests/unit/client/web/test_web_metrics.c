@@ -7,6 +7,7 @@
 
 #include "client/shared/alerts/alert_list.h"
 #include "client/web/web_metrics.h"
+#include "client/web/web_pools.h"
 #include "client/web/web_views.h"
 #include "common/containers/stint_memory.h"
 #include "tests/support/web_fixture.h"
@@ -322,4 +323,40 @@ Test (web_metrics, histograms_of_other_groups_are_one_that_never_falls)
     s_expect ("\nstint_task_wait_seconds_bucket{group=\"_other\",le=\"0.01\"} 18\n");
     s_show_histograms ("abc", 4);
     s_expect ("\nstint_task_wait_seconds_bucket{group=\"_other\",le=\"0.01\"} 18\n");
+}
+
+//  Adds the row of a pool with one launch.
+
+static void
+s_add_pool (stint_writer_t *out, const char *name, const char *state, bool stopping)
+{
+    stint_write_map (out, 4);
+    stint_write_text (out, "name");
+    stint_write_text (out, name);
+    stint_write_text (out, "stopping");
+    stint_write_number (out, stopping);
+    stint_write_text (out, "launches_begun");
+    stint_write_number (out, 7);
+    stint_write_text (out, "launches");
+    stint_write_array (out, 1);
+    stint_write_map (out, 1);
+    stint_write_text (out, "state");
+    stint_write_text (out, state);
+}
+
+Test (web_metrics, pools_of_one_name_share_their_series_and_names_are_escaped)
+{
+    stint_writer_t rows = {0};
+    s_add_pool (&rows, "far", "draining", true);
+    s_add_pool (&rows, "a\"\n\xff", "queued", false);
+    s_add_pool (&rows, "far", "queued", false);
+    FILE *file = s_open ();
+    web_pools_print (stint_writer_bytes (&rows), file);
+    fclose (file);
+    stint_writer_clear (&rows);
+    s_expect ("\nstint_pool_places{pool=\"far\",state=\"queued\"} 1\n"
+              "stint_pool_places{pool=\"far\",state=\"connected\"} 0\n"
+              "stint_pool_places{pool=\"far\",state=\"draining\"} 1\n");
+    s_expect ("\nstint_pool_launches_total{pool=\"far\"} 7\n"
+              "stint_pool_launches_total{pool=\"a\\\"??\"} 7\n#");
 }

@@ -162,6 +162,8 @@ Test (launches, a_refused_pool_backs_off_as_a_whole_by_a_second_for_each_failure
         cr_assert_eq (launches_count (s_pool).pending, 1);
         s_exit (failures + 3, 1);
     }
+    cr_assert_eq (launches_report (s_pool)->launched, 72);
+    cr_assert_eq (launches_report (s_pool)->failed, 70);
 }
 
 Test (launches, a_worker_that_exits_ends_the_backoff_and_the_pool_doubles_from_one)

@@ -197,6 +197,21 @@ Test (core_scale, slots_that_are_in_use_stay)
     cr_assert (workers [0]);
 }
 
+Test (core_scale, flowing_tasks_need_a_slot_between_them_but_start_no_worker)
+{
+    uint32_t worker = s_baker (1, 4);
+    for (uint64_t task = 1; task <= 4; task++) {
+        rig_push (s_rig, s_client, "bread", task, 1, "flour");
+        rig_result (s_rig, worker, task, rig_given (s_rig, worker, task), 0, "loaf", 0);
+        s_pass (1);
+    }
+    uint32_t group = rig_task (s_rig, 1)->group;
+    cr_assert_eq (scale_of_group (s_rig->core, s_rig->now, group).wanted, 1);
+    cr_assert_eq (s_heard (worker).wanted, 0);
+    s_pass (3);
+    cr_assert_eq (scale_of_group (s_rig->core, s_rig->now, group).wanted, 0);
+}
+
 Test (core_scale, a_group_that_only_one_worker_serves_keeps_it)
 {
     static const char *const both [] = {"bread", "cake"};

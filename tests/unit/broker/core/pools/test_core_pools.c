@@ -332,6 +332,17 @@ Test (core_pools, a_report_has_these_bytes)
     stint_writer_clear (&out);
 }
 
+Test (core_pools, a_report_with_launches_has_these_bytes)
+{
+    static const char golden [] = "\xa8launched\x05\xa6"
+                                  "failed\x02";
+    stint_writer_t out = {0};
+    stint_launch_write (&(stint_launch_report_t){.launched = 5, .failed = 2}, &out);
+    cr_assert_arr_eq (stint_writer_bytes (&out).data + out.size - (sizeof golden - 1),
+                      golden, sizeof golden - 1);
+    stint_writer_clear (&out);
+}
+
 Test (core_pools, a_report_with_a_death_has_these_bytes)
 {
     static const char golden [] = "\xa4"

@@ -66,3 +66,48 @@ Test (demand, the_mean_follows_the_last_attempts)
         demand_end (&demand, 9000000, 9000010);
     cr_assert (demand.mean_ms > 10 && demand.mean_ms < 20);
 }
+
+//  Starts tasks ten times a second for some seconds, and returns the time after that. The
+//  backlog changes by `growth` each time.
+
+static int64_t
+s_run (demand_t *demand, int64_t now, int seconds, uint32_t count, int32_t growth)
+{
+    for (int64_t until = now + seconds * 1000; now < until; now += 100)
+        demand_start (demand, count, demand->flow.ready + (uint32_t) growth, 100, GOAL,
+                      now);
+    return now;
+}
+
+Test (demand, a_steady_flow_needs_its_rate_times_its_duration_plus_its_backlog)
+{
+    demand_t demand = s_known (5, 500, 5000);
+    int64_t now = s_run (&demand, 5000, 3, 4, 0);
+    cr_assert_eq (demand_with_flow (&demand, 0, 0, GOAL, now), 20);
+    cr_assert_eq (demand_with_flow (&demand, 60, 0, GOAL, now), 23);
+}
+
+Test (demand, the_flow_outlasts_a_short_gap_but_not_a_long_one)
+{
+    demand_t demand = s_known (5, 500, 5000);
+    int64_t now = s_run (&demand, 5000, 5, 4, 0);
+    cr_assert_eq (demand_with_flow (&demand, 0, 0, GOAL, now + 2999), 20);
+    cr_assert_eq (demand_with_flow (&demand, 0, 0, GOAL, now + 3000), 0);
+    now = s_run (&demand, now + 86400000, 2, 4, 0);
+    cr_assert_eq (demand_with_flow (&demand, 0, 0, GOAL, now), 0);
+}
+
+Test (demand, a_burst_that_is_worked_off_is_no_flow)
+{
+    demand_t demand = s_known (5, 500, 5000);
+    demand_start (&demand, 1, 1000, 1, GOAL, 5000);
+    int64_t now = s_run (&demand, 5000, 10, 4, -4);
+    cr_assert_eq (demand_with_flow (&demand, 600, 0, GOAL, now), 30);
+}
+
+Test (demand, the_flow_is_at_most_the_slots_that_were_in_use)
+{
+    demand_t demand = s_known (5, 3600000, 90000000);
+    int64_t now = s_run (&demand, 90000000, 30, 1, 0);
+    cr_assert_eq (demand_with_flow (&demand, 0, 0, GOAL, now), 100);
+}
