@@ -100,8 +100,9 @@ s_print_start (const worker_options_t *options)
 {
     stint_systemd_tell (&s_systemd, "READY=1", "Broker: %s", options->endpoint.address);
     if (!options->pool.launch || options->pool.limits.children)
-        unit_variables_warn (options->offers,
-                             options->pool.limits.max ? options->pool.limits.max : 1);
+        unit_variables_warn (options->offers, options->pool.limits.max
+                                                  ? launches_places (&options->pool.limits)
+                                                  : 1);
     if (stint_log_level (options->log) < STINT_LOG_INFO)
         return;
     fputs ("stint-worker " STINT_VERSION ": ", stderr);

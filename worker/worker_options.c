@@ -66,6 +66,9 @@ static const stint_option_t s_options [] = {
     ROW ("min", COUNT, "0", 0, STINT_PLACES_MAX, "N", "pool: minimum number of workers"),
     ROW ("max", COUNT, NULL, 1, STINT_PLACES_MAX, "N",
          "pool: maximum number of workers, started on demand"),
+    ROW ("surge", COUNT, "0", 0, STINT_PLACES_MAX, "N",
+         "with --launch: workers beyond --max while those of a replaced pool finish their "
+         "tasks"),
     ROW ("launch", TEXT, NULL, 1, SHELL_MAX, "SHELL",
          "pool: command line that starts a worker, such as exec python3 -m stint jobs:app, "
          "or ssh alpha "
@@ -603,6 +606,7 @@ s_take_pool (worker_options_t *self)
     self->pool = (pool_settings_t){
         .limits = {.min = (uint32_t) stint_config_number (config, "worker/min"),
                    .max = (uint32_t) stint_config_number (config, "worker/max"),
+                   .surge = (uint32_t) stint_config_number (config, "worker/surge"),
                    .slots = self->run.slots,
                    .idle_ms = stint_config_number (config, "worker/idle"),
                    .limit_ms = stint_config_number (config, "worker/launch-limit")},
@@ -625,6 +629,8 @@ s_take_pool (worker_options_t *self)
         return "--share serves files of this machine, so it does not work with --launch";
     if (!self->pool.launch && stint_config_given (config, "worker/launch-limit"))
         return "--launch-limit requires --launch";
+    if (!self->pool.launch && stint_config_given (config, "worker/surge"))
+        return "--surge requires --launch";
     if (!self->pool.launch && self->pool.recall)
         return "--recall requires --launch";
     if (self->pool.variables

@@ -189,6 +189,24 @@ replaced ()
     echo 'ok: a pool replaces a draining one of its name'
 }
 
+surge ()
+{
+    local old
+    touch "$HOLD"
+    start_pool full "$here" --max 1
+    old=$pool
+    stint push burst long > /dev/null
+    await 'the old pool is full' status_is running 1
+    start_pool surge "$here" --max 1 --surge 1
+    kill -TERM "$old"
+    stint push burst next > /dev/null
+    await 'the new pool works beside the old worker' status_is running 2
+    rm "$HOLD"
+    end "$old"
+    stop_pool
+    echo 'ok: with --surge, a new pool does not wait for the long tasks of the old one'
+}
+
 # The shell that runs the command expands the quoted text.
 # shellcheck disable=SC2016
 here='sh -c "exec $STINT_LAUNCH" & echo $! >> '$launched
@@ -198,6 +216,7 @@ successor
 dead_host
 recalls
 replaced
+surge
 nobody
 echo "$(wc -l < "$launched") lines ran, nothing is left"
 trap clean_up EXIT  # other processes may have these numbers by now

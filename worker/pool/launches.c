@@ -36,6 +36,7 @@ typedef struct {
     uint32_t aborts;             //  Signals that the child has got since the abort
     int64_t abort_at;            //  When the next one is due
     bool failed;                 //  The launch counts as a failure
+    bool inherited;              //  The worker has been draining since before its adoption
     bool drain_sent;             //  The broker was asked to drain it since the last survey
 } s_launch_t;
 
@@ -68,7 +69,7 @@ struct launches {
     uint32_t allowance;            //  Further launches in this interval
     uint32_t surplus;              //  Pending launches that have been unneeded all along
     int64_t surplus_since;         //  Since when
-    uint32_t size;                 //  Places in use: above the maximum after an adoption
+    uint32_t size;                 //  Places in use: more after an adoption
     s_place_t places [STINT_PLACES_MAX];  //  Places, from 0
 };
 
@@ -79,7 +80,7 @@ launches_new (const launches_settings_t *settings)
     assert (settings->min <= settings->max && settings->slots >= 1);
     launches_t *self = stint_make (1, sizeof (launches_t));
     self->settings = *settings;
-    self->size = settings->max;
+    self->size = launches_places (settings);
     self->unfailed = STINT_PLACES_MAX;
     self->blind = true;
     return self;
@@ -90,6 +91,13 @@ launches_destroy (launches_t **self_p)
 {
     free (*self_p);
     *self_p = NULL;
+}
+
+uint32_t
+launches_places (const launches_settings_t *settings)
+{
+    uint32_t places = settings->max + settings->surge;
+    return places < STINT_PLACES_MAX ? places : STINT_PLACES_MAX;
 }
 
 launches_counts_t
@@ -109,6 +117,7 @@ launches_count (const launches_t *self)
         counts.serving += connected && place->seen.presence == SURVEY_SERVING;
         counts.useless += connected && place->seen.presence != SURVEY_SERVING;
         counts.foreign += !occupied && place->seen.claim == STINT_PLACE_TAKEN;
+        counts.inherited += place->launch.inherited;
     }
     return counts;
 }
@@ -326,8 +335,9 @@ s_see_present (launches_t *self, s_place_t *place, bool is_new)
     if (!stint_launch_occupies (launch->state)) {
         if (!s_may_adopt (self, place))
             return;
-        *launch = (s_launch_t){.stays = place->seen.stays};
+        *launch = (s_launch_t){.stays = place->seen.stays, .inherited = true};
     }
+    launch->inherited &= draining;
     //  A local pool shares the names of its workers with the pool that it replaces
     if (draining && !is_new && !self->settings.remote
         && launch->state == STINT_LAUNCH_REQUESTED)
@@ -385,6 +395,8 @@ s_see_place (launches_t *self, s_place_t *place, survey_place_t seen, int64_t no
         seen.claim = STINT_PLACE_TAKEN;
     if (now < self->reconnect_until && !seen.presence && place->seen.presence && !seen.left)
         return;
+    if (place->seen.claim == STINT_PLACE_TAKEN && seen.claim != STINT_PLACE_TAKEN)
+        self->backs_off = false;  //  A job of the replaced pool has ended: see s_release
     place->seen = seen;
     if (seen.presence)
         s_see_present (self, place, visited);
@@ -442,6 +454,17 @@ s_is_free (const s_place_t *place)
            && place->seen.claim != STINT_PLACE_TAKEN;
 }
 
+//  Returns how many places the pool may use now: one beyond its maximum for each worker of
+//  a replaced pool, up to its surge.
+
+static uint32_t
+s_limit (const launches_t *self, const launches_counts_t *counts)
+{
+    uint32_t limit = self->settings.max + counts->foreign + counts->inherited;
+    uint32_t places = launches_places (&self->settings);
+    return limit < places ? limit : places;
+}
+
 //  Returns how many more workers the pool could launch. A pool whose workers are mostly of
 //  no use stops growing, but one bad host does not stop it. All places of a local pool are
 //  on one host, and back off together.
@@ -451,14 +474,14 @@ s_room (const launches_t *self, const launches_counts_t *counts)
 {
     const launches_settings_t *settings = &self->settings;
     uint32_t used = counts->occupied + counts->foreign, room = 0;
+    uint32_t limit = s_limit (self, counts);
     if (self->stopping || self->standby || self->backs_off
         || counts->useless > counts->serving + settings->remote)
         return 0;
-    for (const s_place_t *place = self->places; place < self->places + settings->max;
-         place++) {
+    for (const s_place_t *place = self->places; place < self->places + limit; place++) {
         if (!settings->remote && place->launch.state == STINT_LAUNCH_FAILED)
             return 0;
-        room += used + room < settings->max && s_is_free (place);
+        room += used + room < limit && s_is_free (place);
     }
     return room;
 }
@@ -474,11 +497,10 @@ s_should_grow (const launches_t *self, const launches_counts_t *counts)
 //  Returns the first free place; of a remote pool, among those with the fewest failures.
 
 static s_place_t *
-s_best_place (launches_t *self)
+s_best_place (launches_t *self, uint32_t limit)
 {
     s_place_t *best = NULL;
-    for (s_place_t *place = self->places; place < self->places + self->settings.max;
-         place++) {
+    for (s_place_t *place = self->places; place < self->places + limit; place++) {
         if (s_is_free (place)
             && (!best || (self->settings.remote && place->failures < best->failures)))
             best = place;
@@ -518,7 +540,7 @@ s_grow (launches_t *self, const launches_counts_t *counts, int64_t now)
     self->allowance--;
     self->unfailed++;
     self->launched++;
-    s_place_t *place = s_best_place (self);
+    s_place_t *place = s_best_place (self, s_limit (self, counts));
     place->launch = (s_launch_t){.state = STINT_LAUNCH_REQUESTED,
                                  .command = S_LAUNCH_COMMAND,
                                  .requested_at = now,

@@ -8,7 +8,8 @@
 //  These invariants hold:
 //
 //  1. A place is not used again while a command runs for it, its worker is connected, or
-//     its recall has not succeeded. So no launch makes a pool exceed its maximum.
+//     its recall has not succeeded. So no launch makes a pool exceed its maximum,
+//     or together with the pool that it replaces, its maximum and surge.
 //  2. A recall begins only when the broker has the state "recalled" and does not know the
 //     worker. The broker then gives that worker no task, so a recall interrupts none.
 //  3. A pool never ends an idle worker. The broker does, because only it knows that no task
@@ -35,7 +36,8 @@ typedef struct launches launches_t;
 
 typedef struct {
     uint32_t min;      //  Workers that stay without tasks
-    uint32_t max;      //  Most launches
+    uint32_t max;      //  Most launches, without the workers of a replaced pool
+    uint32_t surge;    //  Further launches while such workers exist
     uint32_t slots;    //  Slots of each worker
     int64_t idle_ms;   //  Idle time of the workers
     int64_t limit_ms;  //  Time in which a remote worker must connect
@@ -62,12 +64,13 @@ typedef struct {
 } launches_action_t;
 
 typedef struct {
-    uint32_t occupied;  //  Launches that are neither gone nor failed
-    uint32_t pending;   //  Requested and queued launches
-    uint32_t standing;  //  Launches whose workers stay, and are not known to leave
-    uint32_t serving;   //  Workers that take tasks
-    uint32_t useless;   //  Workers that are unable or stray
-    uint32_t foreign;   //  Places that other pools of this name occupy
+    uint32_t occupied;   //  Launches that are neither gone nor failed
+    uint32_t pending;    //  Requested and queued launches
+    uint32_t standing;   //  Launches whose workers stay, and are not known to leave
+    uint32_t serving;    //  Workers that take tasks
+    uint32_t useless;    //  Workers that are unable or stray
+    uint32_t foreign;    //  Places that other pools of this name occupy
+    uint32_t inherited;  //  Workers that were already draining when the pool adopted them
 } launches_counts_t;
 
 launches_t *launches_new (const launches_settings_t *settings);
@@ -106,6 +109,9 @@ void launches_abort (launches_t *self);
 
 //  Returns true when a stopped pool has nothing left to wait for.
 bool launches_finished (const launches_t *self);
+
+//  Returns how many places a pool with these settings uses during a replacement.
+uint32_t launches_places (const launches_settings_t *settings);
 
 launches_counts_t launches_count (const launches_t *self);
 stint_launch_state_t launches_state (const launches_t *self, uint32_t number);

@@ -343,9 +343,9 @@ s_log_obstacle (pool_t *self, const survey_t *survey, const launches_counts_t *c
     const char *obstacle =
         survey->standby
             ? "an earlier pool of the same name is running; this one waits until it stops"
-        : counts->foreign >= self->settings.limits.max
+        : counts->foreign >= launches_places (&self->settings.limits)
             ? "an earlier pool of the same name still has --max workers; this one waits "
-              "until one exits"
+              "until one exits (see --surge)"
             : NULL;
     if (obstacle && obstacle != self->obstacle)
         pool_log (self, "%s", obstacle);

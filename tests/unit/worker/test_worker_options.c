@@ -103,6 +103,7 @@ Test (worker_options, what_cannot_be_is_refused_with_the_reason)
     static const s_fault_t faults [] = {
         {"--min 2 -- cat", "--min is for a pool, which also needs --max"},
         {"--launch x -- cat", "--launch is for a pool, which also needs --max"},
+        {"--max 2 --surge 1 -- cat", "--surge requires --launch"},
         {"--max 2 --launch-limit 1m -- cat", "--launch-limit requires --launch"},
         {"--max 2 --launch x --idle 999ms -- cat",
          "--idle must be at least 1s with --launch, so that the pool can detect its "

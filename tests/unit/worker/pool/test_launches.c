@@ -309,6 +309,35 @@ Test (launches, a_smaller_successor_drains_standing_workers_above_its_minimum)
     cr_assert_str_eq (s_turn (0, 0), "drain 2");
 }
 
+//  Starts a successor whose predecessor has two draining workers, and stays or is gone.
+
+static void
+s_surge (uint32_t surge, stint_place_claim_t claim)
+{
+    s_pool = launches_new (&(launches_settings_t){
+        .max = 2, .surge = surge, .slots = 1, .limit_ms = LIMIT_MS, .remote = true});
+    s_survey.places [0] = s_survey.places [1] =
+        (survey_place_t){SURVEY_DRAINING, .claim = claim};
+    cr_assert_str_eq (s_turn (0, 9), "start 3");
+}
+
+Test (launches, a_successor_exceeds_its_maximum_by_its_surge_until_the_old_workers_exit)
+{
+    s_surge (1, STINT_PLACE_TAKEN);
+    cr_assert_str_eq (s_turn (1000, 9), "");
+    s_survey.places [0] = s_survey.places [1] = (survey_place_t){.left = true};
+    cr_assert_str_eq (s_turn (2000, 9), "start 1");
+    cr_assert_str_eq (s_turn (3000, 9), "");
+}
+
+Test (launches, the_surge_also_covers_adopted_workers_but_no_more_than_these)
+{
+    s_surge (STINT_PLACES_MAX, STINT_PLACE_FREE);
+    cr_assert_str_eq (s_turn (1000, 9), "start 4");
+    s_survey.places [2].presence = SURVEY_DRAINING;
+    cr_assert_str_eq (s_turn (2000, 9), "", "its own draining worker counts");
+}
+
 Test (launches, a_pool_whose_workers_cannot_run_their_program_stops_at_two)
 {
     s_begin (0, 9, false);
