@@ -1,8 +1,8 @@
 //  sim_pool: a world of elastic pools, with dead hosts, queue times and replaced pools
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  The broker restarts and the pool is replaced in separate phases, because a broker that
-//  restarts forgets the launches of a killed pool (workers.md, "Graceful shutdown").
+//  The broker also restarts while a pool is replaced, but not if that pool is killed: it
+//  would forget the pool's launches (workers.md, "Graceful shutdown").
 
 #include "tests/sim/sim_pool.h"
 
@@ -13,6 +13,7 @@
 #define BEGIN_MS 1000000  //  Time at which the world begins
 #define DRAIN_MS 7200000  //  Time in which all tasks must have run
 #define SHRINK_MS 400000  //  Time in which the pools must return to their minimum
+#define LONG_MS 90000     //  Further run time of the long tasks of a replaced pool
 #define GPUS_UNMET 9      //  A need that no site meets
 
 static sim_pool_t
@@ -27,6 +28,27 @@ s_variant (const sim_pool_t *self)
     return self->sim->plan.seed / SIM_POOL_SEEDS % 3;
 }
 
+//  One of two sites may have no capacity at all.
+
+static void
+s_draw_troubles (sim_pool_t *self, sim_site_t *site)
+{
+    launches_settings_t *settings = &site->settings;
+    site->silent = sim_pool_draw (self, 2);
+    if (self->site_count > 1 && !self->sites->exhausted && sim_pool_draw (self, 4) == 0) {
+        site->exhausted = true;
+        site->dead = (1u << SIM_SITE_PLACES) - 1;
+        settings->min = 0;
+        sim_seen (self->sim, RARE_NO_CAPACITY);
+    }
+    else if (sim_pool_draw (self, 2))  //  The last host is always up
+        site->dead = (uint32_t) sim_pool_draw (self, 1 << (settings->max - 1));
+    else if (settings->recalls && sim_pool_draw (self, 2))
+        site->full_until = BEGIN_MS + sim_pool_draw (self, 90000);
+    else
+        site->submit_limit = (uint32_t) sim_pool_draw (self, settings->max);
+}
+
 static void
 s_draw_site (sim_pool_t *self, sim_site_t *site, const char *name)
 {
@@ -34,7 +56,7 @@ s_draw_site (sim_pool_t *self, sim_site_t *site, const char *name)
     site->name = name;
     site->gpus = (uint32_t) sim_pool_draw (self, 3);
     site->renews = sim_pool_draw (self, 4) == 0;
-    settings->max = 1 + (uint32_t) sim_pool_draw (self, SIM_SITE_PLACES);
+    settings->max = 1 + (uint32_t) sim_pool_draw (self, SIM_SITE_MAX);
     settings->min = sim_pool_draw (self, 3) == 0;
     settings->slots = 1 + (uint32_t) sim_pool_draw (self, 3);
     settings->idle_ms = sim_pool_draw (self, 2) ? 1000 : 15000;
@@ -43,15 +65,16 @@ s_draw_site (sim_pool_t *self, sim_site_t *site, const char *name)
     settings->recalls = settings->remote && sim_pool_draw (self, 3) > 0;
     settings->children = settings->remote && !settings->recalls && s_variant (self) > 0;
     site->queue_ms = settings->remote && sim_pool_draw (self, 3) ? 12000 : 200;
-    if (settings->remote && sim_pool_draw (self, 2)) {  //  The last host is always up
-        site->dead = (uint32_t) sim_pool_draw (self, 1 << (settings->max - 1));
-        site->silent = sim_pool_draw (self, 2);
+    if (settings->remote) {
+        settings->surge =
+            (uint32_t) sim_pool_draw (self, SIM_SITE_PLACES - SIM_SITE_MAX + 1);
+        s_draw_troubles (self, site);
     }
-    else if (settings->recalls && sim_pool_draw (self, 2))
-        site->full_until = BEGIN_MS + sim_pool_draw (self, 90000);
-    sim_story (self->sim, name, 0,
-               "has %u to %u workers with %u slots and %u GPUs, dead hosts %#x",
-               settings->min, settings->max, settings->slots, site->gpus, site->dead);
+    sim_story (
+        self->sim, name, 0,
+        "has %u to %u+%u workers with %u slots and %u GPUs, dead hosts %#x, limit %u",
+        settings->min, settings->max, settings->surge, settings->slots, site->gpus,
+        site->dead, site->submit_limit);
     sim_site_supervise (self, site, site->supervisors);
 }
 
@@ -143,6 +166,12 @@ s_tick (sim_pool_t *self)
     }
 }
 
+static bool
+s_can_run (const sim_site_t *site, const sim_pool_task_t *task)
+{
+    return site->name && !site->exhausted && site->gpus >= task->gpus;
+}
+
 static void
 s_push_burst (sim_pool_t *self)
 {
@@ -151,7 +180,7 @@ s_push_burst (sim_pool_t *self)
         sim_pool_task_t *task = &self->tasks [self->task_count++];
         task->key = (uint32_t) sim_pool_draw (self, 2);
         task->gpus = self->needs ? (uint32_t) sim_pool_draw (self, 3) : 0;
-        if (task->gpus > self->sites [0].gpus && task->gpus > self->sites [1].gpus)
+        if (!s_can_run (&self->sites [0], task) && !s_can_run (&self->sites [1], task))
             task->gpus = GPUS_UNMET;
         task->stuck_since = self->sim->broker.now;
         sim_pool_push (self, task);
@@ -191,8 +220,10 @@ s_restart_broker (sim_pool_t *self)
     sim_story (self->sim, "broker", 0, "restarts");
     sim_pool_restart (self);
     for (sim_site_t *site = self->sites; site < self->sites + self->site_count; site++) {
-        site->supervisors->peer.session = 0;
-        site->supervisors->peer.connect_at = now + sim_pool_draw (self, 3000);
+        for (uint32_t at = 0; at < 2; at++) {
+            site->supervisors [at].peer.session = 0;
+            site->supervisors [at].peer.connect_at = now + sim_pool_draw (self, 3000);
+        }
         for (sim_job_t *job = site->jobs; job < site->jobs + SIM_SITE_PLACES; job++) {
             if (job->peer.session)
                 job->peer.connect_at = now + sim_pool_draw (self, 2500);
@@ -201,24 +232,51 @@ s_restart_broker (sim_pool_t *self)
     }
 }
 
-//  Only a recall command can withdraw the launches of a killed pool.
+static void
+s_signal_pool (sim_pool_t *self, sim_site_t *site, bool kill)
+{
+    while (kill && site->supervisors->launches && site->supervisors->sent_until)
+        s_tick (self);
+    self->disturbed_at = self->sim->broker.now;
+    sim_story (self->sim, site->name, 0, kill ? "gets SIGKILL" : "gets SIGTERM");
+    sim_site_stop (site, site->supervisors, kill);
+}
+
+//  Runs a phase of a replacement, in which the broker may restart.
+
+static void
+s_replace_phase (sim_pool_t *self, bool restart)
+{
+    s_load (self, sim_pool_draw (self, 4000));
+    if (restart) {
+        s_restart_broker (self);
+        sim_seen (self->sim, RARE_REPLACED_IN_RESTART);
+    }
+    s_load (self, sim_pool_draw (self, 4000));
+}
+
+//  The old pool gets SIGTERM, SIGKILL, or both as on Kubernetes. Only a recall command can
+//  withdraw the launches of a killed pool.
 
 static void
 s_replace_pool (sim_pool_t *self, sim_site_t *site)
 {
     bool kill = site->settings.recalls && sim_pool_draw (self, 2);
+    bool term = !kill || sim_pool_draw (self, 2);
     bool overlap = sim_pool_draw (self, 2);
+    int64_t restart = kill ? 0 : sim_pool_draw (self, 4);  //  Number of the phase
     if (overlap)
         sim_site_supervise (self, site, &site->supervisors [1]);
-    s_load (self, sim_pool_draw (self, 8000));
-    while (site->supervisors->sent_until)
-        s_tick (self);
-    self->disturbed_at = self->sim->broker.now;
-    sim_story (self->sim, site->name, 0, kill ? "gets SIGKILL" : "gets SIGTERM");
-    sim_site_stop (site, site->supervisors, kill);
-    s_load (self, sim_pool_draw (self, 8000));
+    s_replace_phase (self, restart == 1);
+    for (uint32_t at = 0; at < self->task_count; at++)
+        self->tasks [at].until += sim_pool_draw (self, 2) * LONG_MS;
+    s_signal_pool (self, site, !term);
+    s_replace_phase (self, restart == 2);
     if (!overlap)
         sim_site_supervise (self, site, &site->supervisors [1]);
+    s_replace_phase (self, restart == 3);
+    if (term && kill)
+        s_signal_pool (self, site, true);
     sim_seen (self->sim, RARE_POOL_REPLACED);
 }
 

@@ -5,10 +5,13 @@
 //  messages. A site is a simulated place that runs workers as jobs: this machine, hosts
 //  behind ssh, or a cluster with a queue. The world checks these promises:
 //
-//    S30  A site never has more jobs than its maximum, nor two in one place.
+//    S30  A site never has more jobs than its maximum, plus its surge during a
+//         replacement, nor two in one place.
 //    S31  No recall ends a busy worker, and no pool drains the worker of another one.
 //    S32  Pools launch no more workers than the tasks that could start would fill.
-//    L10  A task that could start gets a worker within a bound.
+//    S33  A pool whose launches are refused submits ever more slowly.
+//    L10  A task that could start gets a worker within a bound, also beside a site without
+//         capacity, and with a surge, beside the long tasks of a replaced pool.
 //    L11  Without tasks, each pool returns to its minimum. A stopped pool leaves no job,
 //         and one with children stops without a broker. A task tells how its worker died.
 
@@ -22,7 +25,8 @@
 #define SIM_POOL_REST 26   //  The remainder of these seeds
 
 #define SIM_SITES 2          //  Most sites
-#define SIM_SITE_PLACES 6    //  Most places of a site
+#define SIM_SITE_MAX 6       //  Highest maximum of a site
+#define SIM_SITE_PLACES 8    //  Most places of a site, with its surge
 #define SIM_POOL_TASKS 60    //  Most tasks
 #define SIM_POOL_LAG_MS 300  //  Longest delay of a report
 
@@ -48,6 +52,8 @@ typedef struct {
     int64_t turn_at;             //  Time of its next turn
     stint_launch_report_t sent;  //  Its last report
     int64_t sent_until;          //  When that report arrives; 0: it has arrived
+    uint32_t refusals;   //  Refused launches since a job of the site last began or ended
+    int64_t refused_at;  //  Time of the first of them
     struct {
         int64_t until;  //  When the command ends; 0: none is running
         bool success;   //  It succeeds
@@ -62,6 +68,7 @@ typedef struct {
     bool started;             //  Its worker has connected once
     bool signalled;           //  It is a child, and has got SIGTERM
     bool draining;            //  Its worker exits when it has no task
+    bool outdated;            //  A stopping pool has drained it
 } sim_job_t;
 
 typedef struct {
@@ -70,6 +77,8 @@ typedef struct {
     uint32_t gpus;                 //  The amount of "gpu" that each worker offers
     uint32_t dead;                 //  A bit for each place whose host is down
     bool silent;                   //  Launches on such hosts hang instead of failing
+    bool exhausted;                //  The site has no capacity: all its places are dead
+    uint32_t submit_limit;         //  The site refuses more jobs than this; 0: no limit
     bool renews;         //  Workers exit as soon as they have finished their tasks
     int64_t queue_ms;    //  Longest time until a job starts
     int64_t full_until;  //  No job starts before this time
@@ -157,6 +166,10 @@ void sim_site_turn (sim_pool_t *self, sim_site_t *site);
 
 void sim_pool_judge_launch (const sim_pool_t *self, const sim_site_t *site,
                             const sim_supervisor_t *pool);
+void sim_pool_judge_place (const sim_pool_t *self, const sim_site_t *site,
+                           const sim_supervisor_t *pool, uint32_t place);
+void sim_pool_judge_refusal (const sim_pool_t *self, const sim_site_t *site,
+                             sim_supervisor_t *pool);
 void sim_pool_judge_waits (sim_pool_t *self);
 
 #endif

@@ -3,7 +3,7 @@
 //
 //  With a recall command, a launch command ends once it has submitted its job, like sbatch.
 //  Without one it runs as long as the job, like ssh. Recalls and signals kill the job at
-//  once, except that a connected child drains at its first SIGTERM.
+//  once, except that a child that has connected drains at its first SIGTERM.
 
 #include "tests/sim/sim_pool.h"
 
@@ -16,6 +16,22 @@ s_held (const sim_pool_t *self, const sim_job_t *job)
     for (uint32_t at = 0; at < self->task_count; at++)
         count += self->tasks [at].job == job;
     return count;
+}
+
+static bool
+s_refuses (const sim_site_t *site)
+{
+    uint32_t jobs = 0;
+    for (uint32_t place = 0; place < SIM_SITE_PLACES; place++)
+        jobs += site->jobs [place].owner != NULL;
+    return (site->exhausted && !site->silent)
+           || (site->submit_limit && jobs >= site->submit_limit);
+}
+
+static void
+s_forget_refusals (sim_site_t *site)
+{
+    site->supervisors [0].refusals = site->supervisors [1].refusals = 0;
 }
 
 static void
@@ -33,6 +49,18 @@ s_end_job (sim_pool_t *self, sim_site_t *site, uint32_t place, bool success)
         job->owner->commands [place].success = success;
     }
     *job = (sim_job_t){.owner = NULL};
+    s_forget_refusals (site);
+}
+
+//  A restarted broker cannot keep tasks from a worker whose recall is already running
+//  (workers.md, "The life of a launch"), so the world leaves this case out.
+
+static bool
+s_escapes_recall (const sim_pool_t *self, const sim_job_t *job, uint32_t place)
+{
+    return job->owner->commands [place].recalls && job->owner->commands [place].until
+           && job->owner->launches
+           && !pools_find (&self->sim->broker.core->pools, job->owner->peer.number);
 }
 
 static void
@@ -40,9 +68,11 @@ s_run_job (sim_pool_t *self, sim_site_t *site, uint32_t place)
 {
     sim_job_t *job = &site->jobs [place];
     int64_t now = self->sim->broker.now;
-    if (job->owner && !job->peer.session && now >= job->peer.connect_at) {
+    if (job->owner && !job->peer.session && now >= job->peer.connect_at
+        && !s_escapes_recall (self, job, place)) {
         sim_story (self->sim, job->peer.name, 0, "connects");
         job->started = true;
+        s_forget_refusals (site);
         sim_pool_connect (self, &job->peer, job);
     }
     if (!job->peer.session)
@@ -71,18 +101,20 @@ s_launch (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool,
     uint32_t place = action->number - 1;
     int64_t now = self->sim->broker.now;
     sim_job_t *job = &site->jobs [place];
-    sim_check (self->sim, place < site->settings.max && !job->owner, "S30",
-               "%s/%u is launched, but that place has a job or is above the maximum",
-               site->name, action->number);
+    sim_pool_judge_place (self, site, pool, place);
     if (!action->stays)
         sim_pool_judge_launch (self, site, pool);
     bool dead = site->dead >> place & 1;
-    bool fails = dead && !site->silent;
+    bool refused = s_refuses (site);
+    bool fails = refused || (dead && !site->silent);
     pool->commands [place].until =
         fails || site->settings.recalls ? now + 1 + sim_pool_draw (self, 500) : CORE_NEVER;
     pool->commands [place].success = !fails;
     pool->commands [place].recalls = false;
-    if (fails && !site->settings.recalls)  //  With a queue, the job may exist all the same
+    if (refused)
+        sim_pool_judge_refusal (self, site, pool);
+    //  With a queue, the job of a failed command may exist all the same
+    if (refused || (fails && !site->settings.recalls))
         return;
     int64_t start = (now > site->full_until ? now : site->full_until)
                     + sim_pool_draw (self, site->queue_ms);
@@ -128,10 +160,11 @@ s_act (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool,
     else if (action->verb == LAUNCHES_DRAIN && job->peer.session) {
         sim_check (self->sim, job->owner == pool || !job->owner->launches, "S31",
                    "another pool drains %s", job->peer.name);
+        job->outdated = pool->sent.stopping;
         sim_pool_drain (self, job->peer.name);
     }
-    else if (action->verb == LAUNCHES_TERMINATE && site->settings.children
-             && job->peer.session && !job->signalled)
+    else if (action->verb == LAUNCHES_TERMINATE && site->settings.children && job->started
+             && !job->signalled)
         job->draining = job->signalled = true;
     else if (action->verb == LAUNCHES_TERMINATE || action->verb == LAUNCHES_KILL)
         s_end_job (self, site, place, false);
@@ -141,7 +174,7 @@ static void
 s_reap (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool)
 {
     int64_t now = self->sim->broker.now;
-    for (uint32_t place = 0; place < site->settings.max; place++) {
+    for (uint32_t place = 0; place < SIM_SITE_PLACES; place++) {
         if (!pool->commands [place].until || pool->commands [place].until > now)
             continue;
         if (pool->commands [place].recalls && pool->commands [place].success)
@@ -234,7 +267,7 @@ sim_site_murder (sim_pool_t *self, sim_site_t *site)
 void
 sim_site_turn (sim_pool_t *self, sim_site_t *site)
 {
-    for (uint32_t place = 0; place < site->settings.max; place++)
+    for (uint32_t place = 0; place < SIM_SITE_PLACES; place++)
         s_run_job (self, site, place);
     for (sim_supervisor_t *pool = site->supervisors; pool < site->supervisors + 2; pool++) {
         if (pool->launches)

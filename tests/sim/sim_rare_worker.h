@@ -19,6 +19,8 @@
     X (RARE_FLOOD, "large tasks started in a flood of small ones")                         \
     X (RARE_RECALLED, "pool recalled a launch")                                            \
     X (RARE_POOL_REPLACED, "pool was replaced by one of the same name")                    \
+    X (RARE_REPLACED_IN_RESTART, "broker restarted while a pool was replaced")             \
+    X (RARE_NO_CAPACITY, "pool had no capacity beside one that worked")                    \
     X (RARE_PREFERRED, "task went to a worker that it prefers")                            \
     X (RARE_PREFERRED_LATE, "task waited in vain for a worker that it prefers")            \
     X (RARE_PREFERS_ASIDE, "task left its queue to wait for such a worker")                \

@@ -26,6 +26,7 @@ typedef enum {
 typedef struct {
     stint_launch_state_t state;  //  State of the launch
     s_command_t command;         //  The command that is running
+    uint64_t serial;             //  Number of the launch in its pool, from 1
     int64_t requested_at;        //  When the launch began
     int64_t due_at;              //  When the next signal or recall command is due
     uint64_t recall_serial;      //  First report with the state "recalled"
@@ -57,13 +58,16 @@ struct launches {
     uint32_t failures;             //  Failed launches since a worker last connected
     int64_t retry_at;              //  End of the pool's last backoff
     uint64_t unfailed;             //  Launches since the last failure
+    uint64_t freed;                //  Value of `launched` when a job of the pool last ended
     bool backs_off;                //  The pool as a whole is in backoff
     bool blind;                    //  The last survey had no answer
+    bool recovering;               //  The broker has said that it awaits workers or pools
     bool oriented;                 //  The pool has had a survey that lacked no worker
     bool proven;                   //  A launched worker has connected
     bool standby;                  //  An older pool of this name is running
     bool stopping;                 //  The pool launches nothing more
     bool aborted;                  //  The pool ends its children
+    int64_t seen_at;               //  Time of the last survey with an answer
     int64_t reconnect_until;       //  Until then, missing workers and pools may reconnect
     int64_t pace_until;            //  End of the interval in which the pool may double
     uint32_t allowance;            //  Further launches in this interval
@@ -143,12 +147,12 @@ s_backoff (uint32_t failures)
 //  grows only linearly, so that a few dead hosts in a row cost little time.
 
 static void
-s_back_off (launches_t *self, int64_t now)
+s_back_off (launches_t *self, const s_launch_t *launch, int64_t now)
 {
     int64_t backoff_ms = (int64_t) self->failures * LAUNCHES_BACKOFF_MS;
     self->retry_at =
         now + (backoff_ms < LAUNCHES_BACKOFF_MAX_MS ? backoff_ms : LAUNCHES_BACKOFF_MAX_MS);
-    self->backs_off = true;
+    self->backs_off |= launch->serial > self->freed;
     self->unfailed = self->allowance = 0;
 }
 
@@ -182,17 +186,26 @@ s_fail (launches_t *self, s_place_t *place, int64_t now)
     place->launch.failed = true;
     place->retry_at = now + s_backoff (++place->failures);
     if (self->settings.remote)
-        s_back_off (self, now);
+        s_back_off (self, &place->launch, now);
     return s_retry_ms (self, place, now);
 }
 
-//  A job that ends makes room under a submit limit, so the pool may try again at once.
+//  A job that ends makes room under a submit limit, so the pool may try again at once,
+//  also if it only now learns that an earlier launch was refused.
+
+static void
+s_on_freed (launches_t *self)
+{
+    self->backs_off = false;
+    self->freed = self->launched;
+}
 
 static void
 s_release (launches_t *self, s_place_t *place)
 {
     assert (place->launch.command == S_NO_COMMAND);
-    self->backs_off &= place->launch.failed;
+    if (!place->launch.failed)
+        s_on_freed (self);
     place->launch = (s_launch_t){.state = place->launch.failed ? STINT_LAUNCH_FAILED
                                                                : STINT_LAUNCH_GONE};
 }
@@ -314,7 +327,7 @@ launches_died (launches_t *self, const char *name, stint_launch_exit_t exit)
 static bool
 s_may_adopt (const launches_t *self, const s_place_t *place)
 {
-    return self->settings.remote && !self->standby && !self->stopping
+    return self->settings.remote && self->oriented && !self->standby && !self->stopping
            && place->seen.claim != STINT_PLACE_TAKEN;
 }
 
@@ -387,16 +400,25 @@ s_see_absent (launches_t *self, s_place_t *place, bool visited, int64_t now)
         s_recall (self, &place->launch);
 }
 
+//  Returns true while missing workers and pools may reconnect. The broker can also restart
+//  between two surveys.
+
+static bool
+s_awaits (const launches_t *self, int64_t now)
+{
+    return self->recovering || now < self->reconnect_until;
+}
+
 static void
 s_see_place (launches_t *self, s_place_t *place, survey_place_t seen, int64_t now)
 {
     bool visited = seen.arrived && seen.arrived != place->seen.arrived;
-    if (now < self->reconnect_until && place->seen.claim == STINT_PLACE_TAKEN)
+    if (s_awaits (self, now) && place->seen.claim == STINT_PLACE_TAKEN)
         seen.claim = STINT_PLACE_TAKEN;
-    if (now < self->reconnect_until && !seen.presence && place->seen.presence && !seen.left)
+    if (s_awaits (self, now) && !seen.presence && place->seen.presence && !seen.left)
         return;
     if (place->seen.claim == STINT_PLACE_TAKEN && seen.claim != STINT_PLACE_TAKEN)
-        self->backs_off = false;  //  A job of the replaced pool has ended: see s_release
+        s_on_freed (self);
     place->seen = seen;
     if (seen.presence)
         s_see_present (self, place, visited);
@@ -426,13 +448,16 @@ launches_see (launches_t *self, const survey_t *survey, int64_t now)
                                      : UINT64_MAX;
     if (self->blind) {
         launches_counts_t counts = launches_count (self);
-        if (self->settings.remote && counts.occupied + counts.foreign > 0)
+        if (self->settings.remote
+            && (self->standby || counts.occupied + counts.foreign > 0))
             self->reconnect_until = now + STINT_RECONNECTED_MS;
         self->wanted = self->surplus = 0;
         return;
     }
+    self->seen_at = now;
     self->wanted = survey->wanted;
-    self->standby = survey->standby;
+    self->recovering = survey->recovering;
+    self->standby = survey->standby || (self->standby && s_awaits (self, now));
     self->oriented |= !survey->recovering;
     self->size = survey->count > self->size ? survey->count : self->size;
     for (uint32_t index = 0; index < self->size; index++) {
@@ -539,10 +564,10 @@ s_grow (launches_t *self, const launches_counts_t *counts, int64_t now)
         return (launches_action_t){.verb = LAUNCHES_NOTHING};
     self->allowance--;
     self->unfailed++;
-    self->launched++;
     s_place_t *place = s_best_place (self, s_limit (self, counts));
     place->launch = (s_launch_t){.state = STINT_LAUNCH_REQUESTED,
                                  .command = S_LAUNCH_COMMAND,
+                                 .serial = ++self->launched,
                                  .requested_at = now,
                                  .due_at = NEVER,
                                  .child = self->settings.children,
@@ -578,10 +603,10 @@ s_recall_surplus (launches_t *self, int64_t now)
 static bool
 s_is_sure (const launches_t *self, int64_t now)
 {
-    return !self->blind && now >= self->reconnect_until;
+    return !self->blind && !s_awaits (self, now);
 }
 
-//  A stopping pool does not wait for a broker that does not answer.
+//  A stopping pool waits for a missing broker only as long as reconnecting takes.
 
 static bool
 s_may_end (const launches_t *self, const s_launch_t *launch, int64_t now)
@@ -592,8 +617,9 @@ s_may_end (const launches_t *self, const s_launch_t *launch, int64_t now)
         return true;
     if (launch->state != STINT_LAUNCH_RECALLED)
         return launch->command && s_is_sure (self, now);
+    bool gone = self->blind && now - self->seen_at >= STINT_RECONNECTED_MS;
     return self->echoed >= launch->recall_serial
-           && (s_is_sure (self, now) || (self->blind && self->stopping));
+           && (s_is_sure (self, now) || (gone && self->stopping));
 }
 
 //  Takes the next step to end a launch: SIGTERM, SIGKILL, and then the recall command.

@@ -50,11 +50,26 @@ s_places (const core_t *core, const pool_row_t *pool, stint_writer_t *out)
     }
 }
 
+//  Returns true if another pool of this name has registered, and not reported yet.
+
 static bool
-s_recovers (const core_t *core, int64_t now)
+s_lacks_report (const core_t *core, const pool_row_t *pool)
 {
-    return (core->roster.awaited > 0 || core->pools.missed)
-           && now - core->started_at < STINT_RECONNECTED_MS;
+    for (uint32_t slot = core->sessions.starters.head; slot;
+         slot = row_session (core, slot)->starter_node.next) {
+        const session_t *session = row_session (core, slot);
+        if (!session->pool && strcmp (session->name, pool->name) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool
+s_recovers (const core_t *core, const pool_row_t *pool, int64_t now)
+{
+    return now - core->started_at < STINT_RECONNECTED_MS
+           && (core->roster.awaited > 0 || core->pools.missed
+               || s_lacks_report (core, pool));
 }
 
 void

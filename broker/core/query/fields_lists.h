@@ -72,8 +72,8 @@
     NUMBER (wanted, pool_demand (core, now, pool),                                         \
             "workers that the pool should have besides its connected ones")                \
     NUMBER (standby, pool_stands_by (core, pool), "1: the pool must launch nothing")       \
-    NUMBER (recovering, s_recovers (core, now),                                            \
-            "1: the broker has restarted, and workers may still reconnect")                \
+    NUMBER (recovering, s_recovers (core, pool, now),                                      \
+            "1: the broker has restarted, and workers or pools may still reconnect")       \
     PART (places, s_places (core, pool, out),                                              \
           "`[claim, worker, left]` for the first places. Claim 1: another pool of this "   \
           "name uses the place; 2: a lost one has left a launch there. `worker` was the "  \

@@ -177,6 +177,17 @@ Test (launches, a_worker_that_exits_ends_the_backoff_and_the_pool_doubles_from_o
     cr_assert_str_eq (s_turn (2500, 99), "start 6 start 7");
 }
 
+Test (launches, a_refusal_from_before_the_exit_of_a_worker_causes_no_backoff_of_the_pool)
+{
+    s_reach_submit_limit ();
+    cr_assert_str_eq (s_turn (3000, 1), "start 5");
+    s_survey.places [1] = (survey_place_t){.left = true};
+    s_exit (2, 0);
+    s_turn (3100, 1);
+    s_exit (5, 1);
+    cr_assert_str_eq (s_turn (4000, 1), "keep 2");
+}
+
 Test (launches, a_late_launch_is_not_replaced_before_the_broker_knows_of_the_failure)
 {
     s_begin (0, 9, false);
@@ -241,6 +252,10 @@ Test (launches, a_stopping_pool_recalls_without_a_broker_and_gives_up_after_thre
     s_queue_one (true);
     launches_stop (s_pool);
     s_actions ();
+    launches_report (s_pool);
+    launches_see (s_pool, NULL, s_now = 9999);
+    cr_assert_str_eq (s_actions (), "", "the worker may have a task of a restarted broker");
+    s_now++;
     for (int tries = 0; tries < 3; tries++) {
         cr_assert_not (launches_finished (s_pool));
         launches_report (s_pool);
@@ -374,6 +389,19 @@ Test (launches, a_new_pool_lets_workers_reconnect_to_a_restarted_broker_first)
     s_survey.places [0].presence = SURVEY_ABSENT;
     s_turn (2000, 1);
     cr_assert_eq (launches_report (s_pool)->states [0], STINT_LAUNCH_LOST);
+}
+
+Test (launches,
+      a_successor_waits_for_its_predecessor_after_an_unnoticed_restart_of_the_broker)
+{
+    s_begin (0, 2, true);
+    s_survey.standby = true;
+    s_survey.places [0].claim = STINT_PLACE_TAKEN;
+    s_turn (0, 2);
+    s_survey = (survey_t){.planned = true, .recovering = true};
+    cr_assert_str_eq (s_turn (1000, 2), "");
+    s_survey.recovering = false;
+    cr_assert_str_eq (s_turn (2000, 2), "start 1", "the predecessor has not come back");
 }
 
 //  Stops a pool without a broker, whose two children have not been seen yet.
