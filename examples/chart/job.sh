@@ -29,8 +29,8 @@ request ()
     fi
 }
 
-#  Creates the Job of a worker: create NUMBER [QUERY]. Kubernetes would expand $(NAME) in commands
-#  and variables, so each $ is doubled.
+#  Creates the Job of a worker, and prints it: create NUMBER [QUERY]. Kubernetes would expand $(NAME)
+#  in commands and variables, so each $ is doubled.
 create ()
 {
     owner=$(request "apps/v1/namespaces/$namespace/deployments/$DEPLOYMENT")
@@ -44,7 +44,23 @@ create ()
             .command |= (. // ["sh", "-c", "exec " + env.STINT_LAUNCH] | map(literal))
             | .env += [env | to_entries[] | select(.key | startswith("STINT_POOL_"))
                        | {name: .key, value: (.value | literal)}])')
-    request "$jobs?fieldValidation=Strict${2:-}" --json "$job" > /dev/null
+    request "$jobs?fieldValidation=Strict${2:-}" --json "$job"
+}
+
+#  Waits until the worker has connected, and fails if its Job ends before: watch NAME. The pool would
+#  otherwise wait for a failed Job until its launch limit. A request that fails proves nothing.
+watch ()
+{
+    pause=1
+    while sleep $pause; do
+        pause=$((pause < 10 ? pause + 1 : 10))
+        stint --json worker 2> /dev/null | grep -qF "\"name\":\"$STINT_WORKER\"" && return
+        end=$(request "$jobs?fieldSelector=metadata.name=$1" | jq -r '
+            if .items == [] then "was deleted"
+            else .items[0].status | if .failed > 0 then "has failed"
+                                    elif .succeeded > 0 then "has ended" else "" end end')
+        [ -z "$end" ] || { echo "the Job $1 $end before its worker connected" >&2; return 1; }
+    done
 }
 
 #  Deletes the Jobs of a worker with their pods, if there are any: delete NUMBER
@@ -57,8 +73,10 @@ delete ()
 }
 
 case ${1:-} in
-    launch) create "${STINT_WORKER##*/}" ;;
+    launch)
+        created=$(create "${STINT_WORKER##*/}")
+        watch "$(printf '%s\n' "$created" | jq -r .metadata.name)" ;;
     recall) delete "${STINT_WORKER##*/}" ;;
-    check) create 1 '&dryRun=All' ;;
+    check) create 1 '&dryRun=All' > /dev/null ;;
     *) echo 'usage: job.sh launch | recall | check' >&2; exit 64 ;;
 esac

@@ -13,7 +13,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{ $metadata }}
 rules:
-  - {apiGroups: [batch], resources: [jobs], verbs: [create, deletecollection]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [create, list, deletecollection]}
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [get]
