@@ -1,12 +1,13 @@
 #!/bin/bash
-#  Measures a pool beside Dask's adaptive scaling, on one bursty trace.
+#  Measures a pool beside Dask's adaptive scaling, on a seeded trace.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  usage: tests/bench/bench_elastic.sh [SYSTEM...]   some of those in tests/peers/bench_elastic.py
 #
 #    STINT_BIN    directory of the programs                   (.build/release)
 #    ROUNDS       measurements of each system, 100 s each     (1)
-#    SEED         another trace                               (1)
+#    TRACE        bursts, or steady: steady load with bursts  (bursts)
+#    SEED         another trace of that kind                  (1)
 #
 #  Prints a line of JSON for the trace and for each measurement, and keeps the messages of the
 #  systems in .build/bench/elastic.log. pip installs Dask into .build, because Debian's is old.
@@ -25,5 +26,6 @@ sh tests/packages.sh iproute2 python3-pip python3-zmq python3-msgpack >&2 || exi
 #  Dask runs the code of any user who can reach its ports, so it gets a network of its own.
 export PATH=${STINT_BIN:-$PWD/.build/release}:$PATH PYTHONPATH=$dask:$PWD/client/python
 unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh \
-    "$PYTHON" tests/peers/bench_elastic.py --seed "${SEED:-1}" --rounds "${ROUNDS:-1}" "$@" 2> $log ||
+    "$PYTHON" tests/peers/bench_elastic.py --trace "${TRACE:-bursts}" --seed "${SEED:-1}" \
+    --rounds "${ROUNDS:-1}" "$@" 2> $log ||
     { tail -n 20 $log >&2; exit 1; }

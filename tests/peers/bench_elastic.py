@@ -1,6 +1,6 @@
-#  Replays one bursty trace on a pool of stint and on Dask's adaptive scaling.
+#  Replays a trace on a pool of stint and on Dask's adaptive scaling.
 #  SPDX-License-Identifier: MPL-2.0
-"""Replays one bursty trace on a pool of stint and on Dask's adaptive scaling.
+"""Replays a trace on a pool of stint and on Dask's adaptive scaling.
 
 tests/bench/bench_elastic.sh runs this program; common/docs/performance.md has the method.
 Tasks and launches report to a FIFO, so that no result comes from a system's own statistics.
@@ -55,6 +55,22 @@ def bursts(seed: int) -> Iterator[tuple[float, list[float]]]:
                                 k=chance.choice([3, 10, 30, 80]))
         yield start, [chance.uniform(*limits) for limits in ranges]
         start += chance.uniform(3, 18)
+
+
+def steady(seed: int) -> Iterator[tuple[float, list[float]]]:
+    """Yields about four tasks a second with random gaps, and now and then a burst of 40."""
+    chance = random.Random(seed)
+    start, burst = 0.0, chance.uniform(15, 25)
+    while start < 85:
+        count = 1
+        if start >= burst:
+            count, burst = 40, start + chance.uniform(15, 35)
+        ranges = chance.choices([(0.1, 0.5), (1, 3)], weights=[70, 30], k=count)
+        yield start, [chance.uniform(*limits) for limits in ranges]
+        start += chance.expovariate(4)
+
+
+TRACES = {"bursts": bursts, "steady": steady}
 
 
 @dataclass
@@ -236,13 +252,13 @@ SYSTEMS = {
 }
 
 
-def replay(name: str, seed: int) -> dict[str, float]:
+def replay(name: str, trace: list[tuple[float, list[float]]]) -> dict[str, float]:
     """Runs the trace on a system until all tasks have ended and all workers have exited."""
     with tempfile.TemporaryDirectory() as folder, SYSTEMS[name](folder) as system:
         observer = Observer(f"{folder}/events")
         #  The first burst arrives halfway between two of the checks that come once a second
         began = time.monotonic() + 2.5
-        for start, durations in bursts(seed):
+        for start, durations in trace:
             observer.watch(system, lambda: time.monotonic() >= began + start)
             payloads = [f"{task} {seconds:.3f}\n"
                         for task, seconds in enumerate(durations, len(observer.pushed))]
@@ -256,18 +272,21 @@ def replay(name: str, seed: int) -> dict[str, float]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("systems", nargs="*", default=list(SYSTEMS))
+    parser.add_argument("--trace", choices=TRACES, default="bursts")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--rounds", type=int, default=1)
     options = parser.parse_args()
     if unknown := set(options.systems) - set(SYSTEMS):
         parser.error(f"unknown system {min(unknown)}; choose from {', '.join(SYSTEMS)}")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    trace = [durations for _, durations in bursts(options.seed)]
-    print(json.dumps({"seed": options.seed, "bursts": len(trace), "tasks": sum(map(len, trace)),
-                      "work_s": round(sum(map(sum, trace))), "dask": distributed.__version__,
+    trace = list(TRACES[options.trace](options.seed))
+    tasks = [seconds for _, durations in trace for seconds in durations]
+    print(json.dumps({"trace": options.trace, "seed": options.seed, "bursts": len(trace),
+                      "tasks": len(tasks), "work_s": round(sum(tasks)),
+                      "dask": distributed.__version__,
                       "load": round(os.getloadavg()[0], 2)}), flush=True)
     for name in options.systems * options.rounds:
-        figures = {key: round(value, 2) for key, value in replay(name, options.seed).items()}
+        figures = {key: round(value, 2) for key, value in replay(name, trace).items()}
         print(json.dumps({"system": name, **figures}), flush=True)
 
 
