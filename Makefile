@@ -402,7 +402,10 @@ format-check: | packages
 #  Documents and packages repeat parts of the tables in C, which tests/codegen/tables.h explains.
 TABLED = $(shell grep -rlI --exclude-dir=node_modules 'begin table ' README.md common broker client worker examples)
 
+#  A Helm chart reads only its own folder, so it has a copy of the alerting rules.
 tables tables-check: $(B)/tables
+	@$(if $(filter tables,$@),cp,diff -u) client/web/rules.yml examples/chart/rules.yml || \
+	    { echo '$@: examples/chart/rules.yml is outdated; run make tables'; exit 1; }
 	@$(B)/tables $(if $(filter tables,$@),write,check) $(TABLED) && echo '$@: ok'
 
 MARKDOWN = README.md $(shell find .github broker client common examples tests worker \

@@ -143,6 +143,7 @@ plant tables-check common/PROTOCOL.md 'make tables' << 'END'
 | `lost` | not in the code |
 <!-- end table -->
 END
+plant tables-check examples/chart/rules.yml 'make tables' <<< '#  not in the original'
 plant links README.md 'no file common/docs/absent.md' <<< '[a page](common/docs/absent.md)'
 plant links README.md 'no heading #absent' <<< '[a section](common/docs/stint.md#absent)'
 plant banned broker/core/core.c 'time ()' <<< 'int64_t now = (int64_t) time (NULL);'

@@ -8,26 +8,9 @@
 #  network. So all servers, pods, mounts and addresses end with the script, even if it is killed.
 #  Pods get no cgroups: the scheduler counts their resources, but nothing enforces their limits.
 
-tools=$PWD/.build/kubernetes
+. tests/platforms/kubernetes_tools.sh
 state=/run/cluster  # files of the servers, in memory
 node=10.244.0.1     # name and address of the node
-
-#  Debian has neither the servers of Kubernetes nor Helm.
-install_tools ()
-{
-    local packages=(kubernetes-{server,node,client}'=1.34' 'kubernetes-helm=4' 'etcd=3' 'coredns=1')
-    [ "$(cat "$tools/installed" 2> /dev/null)" != "${packages[*]}" ] || return 0
-    if ! command -v micromamba > /dev/null; then
-        echo 'SKIP: Kubernetes is installed from conda-forge with micromamba; put micromamba into PATH'
-        exit 77
-    fi
-    echo "installing from conda-forge into $tools: ${packages[*]}"
-    rm -rf "$tools"
-    micromamba create --quiet --yes --root-prefix "$tools/cache" --prefix "$tools/programs" \
-        --override-channels --channel conda-forge "${packages[@]}" || exit
-    rm -rf "$tools/cache"
-    echo "${packages[*]}" > "$tools/installed"
-}
 
 if [ "${1:-}" != --inside ]; then
     install_tools
