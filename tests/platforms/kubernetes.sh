@@ -82,6 +82,12 @@ count ()
         ${3:+--field-selector "status.phase=$3"} | wc -l
 }
 
+#  has_one_supervisor POOL
+has_one_supervisor ()
+{
+    [ "$(kubectl get pods -o name -l "app.kubernetes.io/component=pool,stint/pool=$1" | wc -l)" = 1 ]
+}
+
 #  Prints the pod of the leading broker.
 leader ()
 {
@@ -288,6 +294,35 @@ test_bad_values_are_explained ()
     refused 'pool upper: give exactly one of' --set 'pools[0].coproc=cat'
     refused 'pool upper: min is 4' --set 'pools[0].min=4'
     says 'becomes a host name' helm template a.b examples/chart -f stint.yaml || fail 'a.b is accepted'
+}
+
+#  Like a GitOps tool, this renders the chart without access to the cluster.
+test_kubernetes_refuses_another_number_of_brokers ()
+{
+    helm template stint examples/chart -f stint.yaml --set broker.replicas=1 > rendered.yaml
+    says 'stint-broker-replicas.*immutable' kubectl apply --dry-run=server -f rendered.yaml ||
+        fail "one broker is accepted: $(cat "$home/said")"
+}
+
+test_pod_templates_reach_the_pods ()
+{
+    local task owner='jsonpath={.items[*].metadata.annotations.example\.com/owner}'
+    local workers=app.kubernetes.io/component=worker,stint/pool=work
+    block podTemplate: > templates.yaml
+    must helm upgrade stint examples/chart -f stint.yaml -f templates.yaml --wait "$limit"
+    must kubectl rollout status statefulset stint "$limit"
+    expect 'shop shop shop' kubectl get pods -l $brokers_label -o "$owner"
+
+    poll 'the old supervisor is gone' has_one_supervisor work
+    poll 'no old worker is left' prints 0 count jobs,pods work
+    task=$(operator push work 0)
+    poll 'the affinity keeps the worker off the node' says "didn't match Pod's node affinity" \
+        kubectl get pods -l $workers -o 'jsonpath={.items[*].status.conditions[*].message}'
+    expect shop kubectl get pods -l $workers -o "$owner"
+    must kubectl label node $node example.com/capacity=spot
+    must operator result "$task"
+    type_block 'helm upgrade'
+    must kubectl rollout status statefulset stint "$limit"
 }
 
 test_a_refused_pool_leaves_the_old_one ()
