@@ -477,6 +477,25 @@ test_eviction_under_load ()
     finish eviction 1
 }
 
+test_upgrade_with_long_tasks_leaves_no_gap ()
+{
+    local name
+    for name in one two three; do hold $name; done
+    poll 'the old pool is full' prints 3 count pods work Running
+    must helm upgrade stint examples/chart -f stint.yaml --wait "$limit" \
+        --set 'pools[3].image=registry.example/work:2'
+    expect 2 version
+    hold surge
+    #  The pool is full again, so this task waits for the fourth worker.
+    held[fifth]=$(operator push work fifth)
+    poll 'only one pod exceeds max' prints 4 count pods work Running
+    finish surge 2
+    finish fifth 2
+    for name in one two three; do finish $name 1; done
+    type_block 'helm upgrade'
+    poll 'the old supervisor is gone' has_one_supervisor work
+}
+
 test_upgrade_of_the_worker_image_under_load ()
 {
     local old

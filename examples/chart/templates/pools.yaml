@@ -61,6 +61,9 @@ spec:
 {{- range $option, $value := pick $pool "name" "exec" "coproc" "min" "max" "slots" "offers" "idle" "launchLimit" }}
   {{- $arguments = append $arguments (printf "--%s=%v" (kebabcase $option) $value) }}
 {{- end }}
+{{- with dig "surge" 1 $pool | int }}
+  {{- $arguments = append $arguments (printf "--surge=%d" .) }}
+{{- end }}
 metadata:
   labels: {{ include "stint.labels" (list $root "pool" $pool.name) }}
   #  A change of the Job thus replaces the supervisor, which drains its workers.

@@ -47,6 +47,10 @@ def job(objects: Any, pool: str = "stint-pool-a") -> Any:
     return json.loads(metadata["annotations"]["stint/job"])
 
 
+def arguments(objects: Any, pool: str = "stint-pool-a") -> Any:
+    return objects["Deployment", pool]["spec"]["template"]["spec"]["containers"][0]["args"]
+
+
 def pods(objects: Any) -> Any:
     """Returns the pod template of each component."""
     owners = {"broker": objects["StatefulSet", "stint"], "web": objects["Deployment", "stint-web"],
@@ -111,6 +115,8 @@ class FirstValues(Chart):
     def compare(self, values: Any, chart: pathlib.Path, name: str) -> None:
         objects = self.manifests(values, chart=chart, name=name)
         del objects["ConfigMap", f"{name}-broker-replicas"]
+        for pool in values.get("pools", []):
+            arguments(objects, f"{name}-pool-{pool['name']}").remove("--surge=1")
         self.assertEqual(objects, self.manifests(values, chart=FIRST_CHART, name=name))
 
     def test_they_give_the_same_objects(self) -> None:
@@ -255,6 +261,11 @@ class Values(Chart):
         self.refused("fullnameOverride becomes a host name", fullnameOverride="a.b")
         self.refused("two pools have this name", pools=[POOL, POOL])
         self.refused("'/serviceMonitor/interval'", serviceMonitor={"interval": "1s\nx: y"})
+
+    def test_surge(self) -> None:
+        for surge, expected in (0, []), (1024, ["--surge=1024"]):
+            found = arguments(self.render(pools=[{**POOL, "surge": surge}]))
+            self.assertEqual([each for each in found if "surge" in each], expected)
 
     def test_existing_secrets(self) -> None:
         values = {name: {"existingSecret": f"my-{name}"} for name in ("broker", "web", "worker")}
