@@ -15,7 +15,7 @@ install_tools
 unset "${!HELM_@}" "${!XDG_@}"
 
 #  The values of this first version of the chart must keep their meaning.
-git archive db67aa08:examples/chart --prefix first/ | tar -x -C "$home" || fail 'git archive'
+git archive 57781c0a:examples/chart --prefix first/ | tar -x -C "$home" || fail 'git archive'
 
 FIRST_CHART=$home/first PATH=$tools/programs/bin:$PATH KUBECONFIG=$home/kubeconfig HOME=$home TMPDIR=$home \
     "$PYTHON" tests/platforms/chart/test_chart.py -v ${ONLY:+-k "$ONLY"} 2>&1 | tee "$home/said"
