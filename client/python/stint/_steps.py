@@ -12,11 +12,12 @@ import contextlib
 import contextvars
 import inspect
 import math
+import os
+import random
 import threading
 import time
 from typing import TYPE_CHECKING, Any, Awaitable, Callable, Coroutine, Mapping, NoReturn, Optional
 
-from ._address import identity
 from ._attempt import Attempt, Order, Rank, Unrecorded
 from ._branches import (Followers, copies_contexts, current_branch, current_task, settle,
                         start_aside, unmark_when_done)
@@ -45,6 +46,10 @@ POLL = 0.1  # seconds between the requests of the oldest wait, whose answers als
 POLL_OTHERS = 1.0
 STALL = 0.05  # seconds without an answer, after which only a timer can have cancelled a step
 
+#  os.urandom releases the interpreter lock, which costs a switch of threads for each step
+_random = random.Random()
+os.register_at_fork(after_in_child=_random.seed)
+
 
 def run(work: Coroutine[Any, Any, Any]) -> Any:
     """Returns the result of one of these coroutines; in an event loop, the coroutine itself."""
@@ -65,7 +70,7 @@ class Use:
         self._payload, self.name = payload, check_name(name, "step")
         self._attempt: Attempt = (payload._attempt
                                   or vars(payload).setdefault("_attempt", Attempt(payload)))
-        self._number = identity()  # by which the broker recognizes a repeated message
+        self._number = _random.getrandbits(63) | 1  # tells the broker that a message is repeated
         self._caller = self.task = current_task()  # another task may await what this one prepares
         self.thread = threading.current_thread()
         self._order: Optional[Order] = None  # in an event loop
