@@ -138,9 +138,10 @@ command_fail (int code, const char *hint, const char *format, ...)
     if (s_json) {
         stint_json_t json = stint_json_begin (stderr);
         stint_json_text (&json, "error", text);
-        stint_json_signed (&json, "code", code);
         if (s_cause)
             stint_json_text (&json, "cause", stint_error_name (s_cause));
+        //  Scripts match the code at the end of the line
+        stint_json_signed (&json, "code", code);
         s_cause = STINT_ERROR_NONE;
         stint_json_end_line (&json);
         return code;
