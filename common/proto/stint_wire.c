@@ -425,8 +425,9 @@ stint_wire_list_fault (stint_message_t message)
 {
     static const char *const rules [] = {
         [SHAPE_NONE] = "this command has no list t",
-        [SHAPE_PAYLOAD] = "an element of t is a body, or [body, delay, terms]; a body is a "
-                          "bin, a str, nil or the number of a frame",
+        [SHAPE_PAYLOAD] =
+            ("an element of t is a body, or [body, delay, terms]; a body is a "
+             "bin, a str, nil or the number of a frame"),
         [SHAPE_TASK] =
             "an element of t is [task, fence, attempt, body, time limit, metadata]",
         [SHAPE_NOTE] = "an element of t is [task, fence, done, text, age]",

@@ -65,7 +65,7 @@ class Relay(Peer):
         super().__init__(Address(brokers, key_file))
         self._tell, self._read_worker, self._loop = tell, read, asyncio.get_running_loop()
         self._left: asyncio.Future[None] = self._loop.create_future()
-        self._groups, self._slots, self._name = groups, slots, name
+        self._groups, self._slots, self._name, self._idle = groups, slots, name, idle
         offers = offers and encode_hosts(offers)
         self._fields = {key: value for key, value in (("offers", offers), ("idle", idle)) if value}
         self._quota = quota or math.inf  # tasks that may still begin
@@ -93,8 +93,8 @@ class Relay(Peer):
     async def run(self) -> None:
         """Serves until the worker has left or is refused, and then sends "end"."""
         life = asyncio.create_task(self.live())
-        if idle := self._fields.get("idle"):
-            self._leave_if_alone(time.monotonic(), max(int(idle), wire.RECONNECT_MAX) / 1000)
+        if self._idle:
+            self._leave_if_alone(time.monotonic(), max(self._idle, wire.RECONNECT_MAX) / 1000)
         try:
             await asyncio.wait({life, self._left}, return_when=asyncio.FIRST_COMPLETED)
         finally:
