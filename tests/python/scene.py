@@ -37,7 +37,7 @@ class Scene(unittest.TestCase):
     heartbeat, liveness = "300ms", 100
     options = []
     program = BIN / "stint-broker"
-    settings = ""  # its configuration file, if it has one
+    configuration = ""  # its configuration file, if it has one
 
     @classmethod
     def free_port(cls):
@@ -66,9 +66,9 @@ class Scene(unittest.TestCase):
 
     @classmethod
     def start_broker(cls, liveness=None):
-        config = ["--config", cls.home / "broker.zpl"] if cls.settings else []
+        config = ["--config", cls.home / "broker.zpl"] if cls.configuration else []
         if config:
-            config[1].write_text(cls.settings)
+            config[1].write_text(cls.configuration)
         cls.broker = cls.start(cls.program, *config, "--store", cls.home / "store", "--listen",
                                os.environ["STINT_BROKER"], "--heartbeat", cls.heartbeat,
                                "--liveness", liveness or cls.liveness, *cls.options)

@@ -16,7 +16,7 @@ CAUSES = ["", *(value for name, value in vars(stint.Cause).items() if name.isupp
 
 class Causes(FrontEnds):
     program = OLD_BROKER or FrontEnds.program
-    settings = "limits\n    schedules = 1\n"
+    configuration = "limits\n    schedules = 1\n"
     replaced = b"replaced by task"
 
     def push_in_c(self, group):

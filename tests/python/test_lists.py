@@ -145,7 +145,13 @@ class Lists(scene.Scene):
 
     def test_a_broker_that_takes_no_lists_is_asked_once(self):
         self.intercept = lambda session, fields: fields.update(o="")
-        with stint.Client(timeout=scene.TIMEOUT) as self.client:
+        hear = _session.Session.hear
+
+        def hear_no_cause(session, command, fields, frames):
+            hear(session, command, {key: fields[key] for key in fields if key != "o"}, frames)
+
+        with mock.patch.object(_session.Session, "hear", hear_no_cause), \
+                stint.Client(timeout=scene.TIMEOUT) as self.client:
             tasks = self.push(keys("abc"))
             self.assertEqual(self.sizes, [3, 1, 1, 1])
             self.assertEqual((self.push(keys("cba")), self.sizes), (tasks[::-1], [1, 1, 1]))

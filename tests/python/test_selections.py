@@ -85,7 +85,7 @@ class Relay(threading.Thread):
 
 class Selections(FrontEnds):
     program = OLD_BROKER or FrontEnds.program
-    settings = "broker\n    direct_sockets = no\n    shared_memory = no\n"
+    configuration = "broker\n    direct_sockets = no\n    shared_memory = no\n"
     groups = (f"group-{number}" for number in itertools.count())
 
     @classmethod
