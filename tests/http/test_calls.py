@@ -219,6 +219,8 @@ class Calls(Scene):
         self.assertEqual(self.state(outside), "delayed")
         self.assertEqual(len(self.get("results/all/b").lines()), 19_999)
         self.refused(404, "no batch", "cancel-all/all?batch=c")
+        dropped = self.post("drop-all/all?state=cancelled", status=200)
+        self.assertEqual(dropped.json()["changed"], 19_999)
 
     def test_a_batch_is_followed_in_the_order_of_its_tasks_until_it_is_complete(self):
         body = lines(*({"payload": name} for name in "abc"))
