@@ -29,7 +29,7 @@ s_enter (stint_bytes_t map, const char *name, stint_reader_t *reader)
 }
 
 //  ---------------------------------------------------------------------------------
-//  What a broker knows
+//  The capabilities of a broker
 
 #define CAPABILITY_NAME(constant, name, ...) name,
 

@@ -56,7 +56,7 @@ int64_t stint_peer_beat_at (const stint_peer_t *self);
 int64_t stint_peer_gone_at (const stint_peer_t *self);
 
 //  A worker that holds tasks must replace a TCP connection that a gateway has forgotten
-//  before its broker gives it up. So it takes these times in place of those above. It
+//  before its broker gives it up. So the worker uses these times, not those above. It
 //  answers a message with a heartbeat unless it has just sent something, so that both sides
 //  count from the same moment, and it reconnects one interval before the time-out.
 int64_t stint_peer_early_beat_at (const stint_peer_t *self);

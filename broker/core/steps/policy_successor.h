@@ -27,7 +27,7 @@
 #define SUCCESSOR_VERSION RECORD_UNREAD  //  First version that reads notes
 #define SUCCESSOR_RECEIVED 1000          //  Most keys of read messages in a list
 
-//  What follows the success of a running task with steps.
+//  The plan for a task with steps that succeeds: its successor and its unread messages.
 
 typedef struct {
     const task_t *task;      //  The task
