@@ -84,7 +84,7 @@ s_audit_task (const core_t *core, const task_t *task)
         AUDIT (core->batches.batches.pool [task->batch].id);
     AUDIT (core->groups.groups.pool [task->group].used);
     AUDIT (task->id < core->next_id);
-    AUDIT (task->failures + task->lost <= task->attempts + 1);
+    AUDIT (task->failures <= task->attempts + 1);
     AUDIT (!task->apart || task->state == STINT_READY || task->state == STINT_DELAYED);
     return NULL;
 }

@@ -207,6 +207,9 @@ s_judge_item (sim_t *self, uint32_t index)
         return;
     if (message->command == STP_RETURN) {
         sim_seen (self, RARE_RETURNED);
+        sim_truth_t *truth = sim_truth_of (self, task->id);
+        if (truth && message->more)
+            truth->interrupted++;
         sim_check (self, task->state == STINT_READY, "L1",
                    "task %lu was returned, and is %s", task->id,
                    stint_state_name ((stint_state_t) task->state));

@@ -27,6 +27,7 @@ typedef struct {
     uint32_t given;         //  Number of attempts sent to workers
     uint32_t adopter;       //  Worker, from 1, whose attempt must continue after a restart
     uint32_t failures;      //  Recorded failed attempts
+    uint32_t interrupted;   //  Attempts that a worker reported as interrupted
     uint64_t delay;         //  Delay in the push
     sim_terms_t terms;      //  Terms in the push
     uint64_t set;           //  Batch of the task; 0: none

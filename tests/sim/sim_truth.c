@@ -158,6 +158,11 @@ s_look_at (sim_t *self, sim_truth_t *truth)
                stint_state_name ((stint_state_t) task->state));
     sim_check (self, truth->told != STINT_DONE || task->fence == truth->result_fence, "S4",
                "task %lu has the result of another attempt", truth->id);
+    //  An interrupted attempt counts as lost, but keeps its number (PROTOCOL.md, RETURN)
+    sim_check (self,
+               (uint32_t) (task->failures + task->lost)
+                   <= task->attempts + truth->interrupted + 1u,
+               "S7", "task %lu has failed or was lost more often than it ran", truth->id);
 }
 
 bool
