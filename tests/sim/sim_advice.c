@@ -3,9 +3,8 @@
 //
 //  A1   a store that is called superfluous has no block that the other store lacks
 //  A2   a cluster commits blocks after the loss of as many brokers as it is said to
-//  survive,
-//       whichever they are, also with full disks and connections that lose all messages in
-//       one direction
+//       survive, whichever they are, also with full disks and connections that lose all
+//       messages in one direction
 
 #include "broker/cluster/raft/former.h"
 #include "broker/cluster/raft/spare.h"
@@ -78,7 +77,7 @@ s_harm (sim_cluster_t *self, const members_t *members)
         sim_story (self->sim, node->address, 0, "%s, and does not hear %x",
                    node->full ? "has a full disk" : "has room", node->deaf);
     }
-    return spare_goes_on (list, self->node_count, ~0U)
+    return spare_recovers (list, self->node_count, ~0U)
                ? spare_count (list, self->node_count)
                : UINT32_MAX;
 }

@@ -40,6 +40,37 @@ spare_goes_on (const spare_member_t *list, uint32_t count, uint32_t left)
     return leaders > 0;
 }
 
+//  Returns the members of `among` that exchange messages with a majority of all voters
+//  within `among`.
+
+static uint32_t
+s_linked (const spare_member_t *list, uint32_t count, uint32_t among)
+{
+    uint32_t voters = 0, linked = 0;
+    for (uint32_t index = 0; index < count; index++) {
+        voters += list [index].votes;
+        among &= list [index].votes && list [index].runs ? ~0U : ~(1u << index);
+    }
+    for (uint32_t one = 0; one < count; one++) {
+        uint32_t votes = 0;
+        for (uint32_t other = 0; other < count; other++)
+            votes += (among & list [one].hears) >> other & list [other].hears >> one & 1;
+        linked |= (uint32_t) (votes > voters / 2) << one;
+    }
+    return linked & among;
+}
+
+//  A member that cannot win an election may have the longest log, and then refuses its vote
+//  to all others. So the candidates need a majority among themselves.
+
+bool
+spare_recovers (const spare_member_t *list, uint32_t count, uint32_t left)
+{
+    uint32_t candidates = s_linked (list, count, left);
+    return candidates && s_linked (list, count, candidates) == candidates
+           && spare_goes_on (list, count, left);
+}
+
 uint32_t
 spare_count (const spare_member_t *list, uint32_t count)
 {
@@ -49,7 +80,7 @@ spare_count (const spare_member_t *list, uint32_t count)
         uint32_t size = 0;
         for (uint32_t rest = lost; rest; rest &= rest - 1)
             size++;
-        if (size < least && !spare_goes_on (list, count, all & ~lost))
+        if (size < least && !spare_recovers (list, count, all & ~lost))
             least = size;
     }
     return least > 0 ? least - 1 : 0;

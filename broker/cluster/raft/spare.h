@@ -23,6 +23,9 @@ typedef struct {
 //  Returns true when the members in `left`, a bit for each, can accept tasks.
 bool spare_goes_on (const spare_member_t *list, uint32_t count, uint32_t left);
 
+//  Returns true when they can also do so if they must first elect a leader.
+bool spare_recovers (const spare_member_t *list, uint32_t count, uint32_t left);
+
 //  Returns how many members may be lost, whichever they are, until no task is accepted.
 uint32_t spare_count (const spare_member_t *list, uint32_t count);
 

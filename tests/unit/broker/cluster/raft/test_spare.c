@@ -30,6 +30,18 @@ Test (spare, members_that_do_not_hear_each_other_are_no_majority)
                   "the others could not go on without the leader");
 }
 
+Test (spare, a_majority_that_only_one_member_connects_may_elect_no_leader)
+{
+    spare_member_t list [5];
+    for (int index = 0; index < 5; index++)
+        list [index] = (spare_member_t){true, true, true, ALL};
+    list [0].hears &= ~4u;
+    list [2].hears &= ~1u;
+    cr_assert (spare_goes_on (list, 5, 7), "member 1 could lead");
+    cr_assert_not (spare_recovers (list, 5, 7), "member 0 may have a longer log");
+    cr_assert_eq (spare_count (list, 5), 1);
+}
+
 Test (spare, five_survive_two_and_a_member_without_a_vote_is_none)
 {
     spare_member_t list [6] = {{false, true, true, ALL}};
