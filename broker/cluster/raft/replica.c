@@ -698,19 +698,28 @@ s_entries (replica_t *self, size_t count)
     return entries;
 }
 
+//  Begins a new term if this replica is the only voter, and returns true then. libraft lets
+//  such a replica lead in its current term, without an election. But it may have led in
+//  that term before, or have voted for a member that knows of more voters.
+
+static bool
+s_begin_term_alone (replica_t *self)
+{
+    const members_t *members = replica_members (self);
+    const member_t *me = members_find (members, self->hard_state.id);
+    if (!me || !me->votes || members_voters (members) > 1)
+        return false;
+    self->hard_state.current_term++;
+    self->hard_state.voted_for = 0;
+    self->io->save (self->argument, &self->hard_state, false);
+    return true;
+}
+
 void
 replica_start (replica_t *self, int64_t now)
 {
     self->now = now;
-    const members_t *members = replica_members (self);
-    const member_t *me = members_find (members, self->hard_state.id);
-    if (me && me->votes && members_voters (members) == 1) {
-        //  libraft lets the only voter lead on in its old term, but epochs are never used
-        //  twice
-        self->hard_state.current_term++;
-        self->hard_state.voted_for = 0;
-        self->io->save (self->argument, &self->hard_state, false);
-    }
+    s_begin_term_alone (self);
     size_t count = self->log.last - self->log.last_included;
     struct raft_entry *entries = s_entries (self, count);
     struct raft_snapshot_metadata metadata = {.index = INDEX (self->log.last_included),
@@ -778,14 +787,24 @@ s_note_time (replica_t *self, int64_t now)
     s_step (self, &event, &s_none);
 }
 
+static void
+s_time_out (replica_t *self)
+{
+    if (self->raft.state == RAFT_FOLLOWER && s_begin_term_alone (self)) {
+        self->raft.current_term = self->hard_state.current_term;
+        self->raft.voted_for = 0;
+    }
+    struct raft_event event = {.type = RAFT_TIMEOUT};
+    s_step (self, &event, &s_none);
+}
+
 void
 replica_tick (replica_t *self, int64_t now)
 {
     s_note_time (self, now);
     if (now >= s_timeout_at (self)) {
-        struct raft_event event = {.type = RAFT_TIMEOUT};
         if (now >= s_candidate_at (self))
-            s_step (self, &event, &s_none);
+            s_time_out (self);
         s_forget_leader (self);
     }
     s_send_blocks (self);

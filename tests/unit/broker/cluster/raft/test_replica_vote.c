@@ -128,6 +128,27 @@ Test (replica_vote, vote_outlives_a_crash)
     cr_assert (s_votes_for (&self, 1), "the candidate may ask again");
 }
 
+//  The other member has the change that gives it a vote, which this one has lost in a
+//  crash.
+
+Test (replica_vote, only_voter_does_not_lead_in_the_term_of_another_leader)
+{
+    s_voter_t self = {.hard_state = {.id = 2}};
+    replica_bootstrap (&self.hard_state, 300, "tcp://b:5571", 0, 1, 0);
+    cr_assert (members_put (&self.hard_state.members, 1, "tcp://a:5571", false));
+    replica_t *replica = replica_new (&self.hard_state, "tcp://b:5571", 1, &s_io, &self);
+    replica_start (replica, 1000);
+    s_hear (
+        &self, replica, 1001,
+        (replica_message_t){.command = REPLICA_APPEND_ENTRIES, .from = 1, .term = S_TERM});
+    cr_assert_eq (replica_role (replica), REPLICA_FOLLOWER);
+    replica_tick (replica, replica_deadline (replica));
+    cr_assert_neq (replica_role (replica), REPLICA_FOLLOWER);
+    cr_assert_eq (replica_term (replica), S_TERM + 1);
+    cr_assert_eq (self.hard_state.current_term, S_TERM + 1);
+    replica_destroy (&replica);
+}
+
 Test (replica_vote, answer_to_a_snapshot_of_an_earlier_term_acknowledges_nothing)
 {
     s_voter_t self = s_voter ();
