@@ -113,7 +113,7 @@ ask_tell (const core_t *core, const step_ask_t *ask, stint_state_t state, effect
     reply->number = steps_of (&core->steps, ask->id)->left == 0;
     reply->attempts = task->attempts;
     reply->state = (uint16_t) state;
-    //  Also the order to run: a task whose push is lost comes again with another number
+    //  The order to run waits too, for all records written so far
     reply->durable = true;
     const step_t *step = steps_row (&core->steps, ask->step);
     if (state == STINT_DONE || state == STINT_DEAD
