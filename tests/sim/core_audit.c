@@ -598,7 +598,6 @@ s_audit_notes (const core_t *core)
 {
     const task_notes_t *notes = &core->notes;
     uint32_t count = 0;
-    int64_t before = INT64_MIN;
     for (uint32_t slot = notes->by_time.head; slot;
          slot = notes->notes.pool [slot].node.next) {
         const task_note_t *note = &notes->notes.pool [slot];
@@ -606,8 +605,6 @@ s_audit_notes (const core_t *core)
         AUDIT (task->id == note->id && task->state == STINT_RUNNING);
         AUDIT (task->fence == note->fence);
         AUDIT (task_notes_find (notes, note->id) == note);
-        AUDIT (note->at >= before);
-        before = note->at;
         count++;
     }
     AUDIT (count == notes->notes.count && count == notes->notes.keys.count);

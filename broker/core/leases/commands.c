@@ -207,6 +207,7 @@ s_keep (core_t *core, int64_t now, const s_change_t *change, effects_t *out)
     }
     take_renew (core, now, out->session, change->slot, note.delay);
     note.number = note.verdict - 1;
+    note.delay = 0;  //  The duration of the lease is not the age of the report
     if (note.verdict > 0)
         task_notes_put (&core->notes, now, &note);
     return true;

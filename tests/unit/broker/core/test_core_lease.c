@@ -140,6 +140,23 @@ s_renews (const char *operation, uint64_t fence)
     return task_is_timed (rig_task (s_rig, 1));
 }
 
+Test (core_lease, progress_that_comes_with_a_renewal_is_new)
+{
+    rig_push (s_rig, s_client, "bread", 1, 1, "rye");
+    s_take (0, 60000);
+    stint_item_t item = {.id = 1, .verdict = 401, .delay = 60000};
+    item.fence = rig_hear (s_rig, s_client, STP_TASK)->reply.fence;
+    s_request (STP_LEASE, "keep", 8);
+    stint_wire_field (&s_rig->header, 't');
+    stint_write_array (&s_rig->header, 1);
+    rig_item (s_rig, STP_LEASE, &item);
+    int64_t now = s_rig->now;
+    s_send ();
+    const task_note_t *note = task_notes_find (&s_rig->core->notes, 1);
+    cr_assert (note && note->done == 400);
+    cr_assert_eq (note->at, now);
+}
+
 Test (core_lease, a_resumed_attempt_is_neither_new_nor_failed_also_after_a_crash)
 {
     uint64_t fence = s_let_expire ();
