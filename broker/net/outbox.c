@@ -608,6 +608,15 @@ s_ends_answer (const reply_t *reply)
     return reply->command == STP_OUTCOME && !reply->batch && !reply->state;
 }
 
+//  Returns true for an OUTCOME whose message has fields that describe its step.
+
+static bool
+s_has_step_fields (const reply_t *reply)
+{
+    return reply->command == STP_OUTCOME && !reply->batch
+           && (reply->step.order > 0 || reply->step.settled > 0);
+}
+
 //  Returns true when a reply has the same fields as the message that is being packed, so
 //  that the reply can join its list. The numbers of batch and request are compared
 //  separately, because a batch and a request may have the same number.
@@ -627,6 +636,7 @@ s_is_like (const s_parcel_t *parcel, const reply_t *reply)
     //  The tasks of one answer ascend. A repeated request gets a message of its own.
     if (!reply->batch)
         return parcel->request == reply->request && !parcel->ended
+               && !s_has_step_fields (reply)
                && (reply->id > parcel->task || s_ends_answer (reply));
     //  The cursor after the list is for all of its elements
     return parcel->again == reply->again && parcel->cursor + 1 == reply->cursor;
@@ -690,7 +700,9 @@ s_add (outbox_t *self, int64_t now, const reply_t *reply, uint64_t peer, uint64_
     parcel->count++;
     parcel->cursor = reply->cursor;
     parcel->task = reply->id;
-    parcel->ended = reply->command == STP_TASK ? reply->last : s_ends_answer (reply);
+    parcel->ended = reply->command == STP_TASK
+                        ? reply->last
+                        : s_ends_answer (reply) || s_has_step_fields (reply);
 
     bool *listed = waits ? &box->listed_later : &box->listed_now;
     if (!*listed) {
