@@ -5,6 +5,7 @@
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/dependency.h"
+#include "broker/core/policy/dependency_end.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/permission.h"

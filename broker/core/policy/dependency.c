@@ -309,25 +309,7 @@ dependency_say (const core_t *core, const right_t *asker, const task_t *task,
 }
 
 //  ---------------------------------------------------------------------------------
-//  Ends of tasks and batches
-
-void
-dependency_reserve (core_t *core, size_t bytes)
-{
-    journal_begin (core->journal, bytes + RECORD_FIELDS_MAX * 2);
-}
-
-void
-dependency_batch_ended (core_t *core, uint32_t slot)
-{
-    const batch_t *batch = row_batch (core, slot);
-    uint64_t key = after_key (batch->id, true);
-    if (!batch_complete (batch) || !depends_source (&core->depends, key))
-        return;
-    apply_now (core, &RECORD (BATCH_ENDED, .batch = batch->id,
-                              .state = batch_well (batch) ? STINT_DONE : STINT_DEAD)
-                          .head);
-}
+//  Results that dependent tasks may read
 
 bool
 dependency_keeps (const core_t *core, const task_t *task)

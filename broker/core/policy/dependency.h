@@ -42,15 +42,6 @@ bool dependency_bars (const core_t *core, const task_t *task);
 void dependency_say (const core_t *core, const right_t *asker, const task_t *task,
                      stint_words_t *out);
 
-//  Makes room in the open block for two records: the end of a task or the change of a
-//  batch, with `bytes` bytes of payload, and the end of the batch. A crash must not lose
-//  only the record of the batch's end, so both records must be in one block.
-void dependency_reserve (core_t *core, size_t bytes);
-
-//  Notifies the tasks that wait for a batch, if the batch is complete now. The caller has
-//  just recorded that the last task of the batch has ended, or that the batch was sealed.
-void dependency_batch_ended (core_t *core, uint32_t batch);
-
 //  Returns true while the result of a task must be kept: another task depends on this task
 //  or its batch, or depended on them and may still read the result.
 bool dependency_keeps (const core_t *core, const task_t *task);

@@ -11,6 +11,7 @@
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
+#include "broker/core/policy/dependency_end.h"
 #include "broker/core/policy/keep.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/state/breaker.h"

@@ -5,6 +5,7 @@
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/journal/word.h"
+#include "broker/core/policy/dependency_end.h"
 
 uint32_t
 children_parent (const core_t *core, uint32_t batch)
@@ -128,9 +129,10 @@ children_cancel (core_t *core, const step_t *step, size_t more)
     uint32_t slot = s_open_children (core, step);
     if (!slot)
         return;
-    journal_begin (core->journal, RECORD_FIELDS_MAX + more);
+    dependency_reserve (core, more);
     children_set_flags (core, slot,
                         row_batch (core, slot)->flags | BATCH_SEALED | BATCH_ABORTING);
+    dependency_batch_ended (core, slot);
 }
 
 void
@@ -143,7 +145,7 @@ children_cancel_all (core_t *core, uint64_t task, size_t more)
          slot = pool [slot].node.next)
         count += s_open_children (core, &pool [slot]) != 0;
     if (count > 0)
-        journal_begin (core->journal, count * RECORD_FIELDS_MAX + more);
+        journal_begin (core->journal, count * 2 * RECORD_FIELDS_MAX + more);
     for (uint32_t slot = first; slot; slot = pool [slot].node.next)
         children_cancel (core, &pool [slot], 0);
 }

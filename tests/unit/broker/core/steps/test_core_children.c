@@ -191,6 +191,29 @@ Test (core_children, children_end_with_a_parent_that_dies_while_it_pushes)
     cr_assert_eq (rig_task (s_it.rig, 2)->state, STINT_CANCELLED);
 }
 
+Test (core_children, a_task_does_not_wait_for_children_that_their_parent_never_pushed)
+{
+    uint64_t batch = s_open (STINT_RUNNING);
+    stint_writer_t *header = &s_it.rig->header;
+    rig_begin (s_it.rig, STP_PUSH);
+    rig_number (s_it.rig, 'r', 9);
+    rig_text (s_it.rig, 'g', s_group);
+    rig_number (s_it.rig, 'p', 76);
+    rig_number (s_it.rig, 's', 1);
+    stint_wire_field (header, 'q');
+    stint_write_map (header, 1);
+    stint_write_text (header, "after_batches");
+    stint_write_array (header, 1);
+    stint_write_number (header, batch);
+    rig_list (s_it.rig);
+    rig_item (s_it.rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("index")});
+    rig_send (s_it.rig, s_it.client);
+    rig_turn (s_it.rig);
+    cr_assert_eq (rig_task (s_it.rig, 2)->state, STINT_BLOCKED);
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "burnt", 0);
+    cr_assert_neq (rig_task (s_it.rig, 2)->state, STINT_BLOCKED);
+}
+
 Test (core_children, children_end_with_a_parent_that_succeeds_without_them)
 {
     s_push (s_open (STINT_RUNNING), NULL);
