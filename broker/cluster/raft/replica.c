@@ -787,6 +787,9 @@ s_note_time (replica_t *self, int64_t now)
     s_step (self, &event, &s_none);
 }
 
+//  libraft has no call that begins a term, and a follower ignores an answer with a later
+//  term. So the new term of the only voter is written into its state.
+
 static void
 s_time_out (replica_t *self)
 {

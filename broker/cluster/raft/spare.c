@@ -53,8 +53,11 @@ s_linked (const spare_member_t *list, uint32_t count, uint32_t among)
     }
     for (uint32_t one = 0; one < count; one++) {
         uint32_t votes = 0;
-        for (uint32_t other = 0; other < count; other++)
-            votes += (among & list [one].hears) >> other & list [other].hears >> one & 1;
+        for (uint32_t other = 0; other < count; other++) {
+            bool hears = among & list [one].hears & (1u << other);
+            bool is_heard = list [other].hears & (1u << one);
+            votes += hears && is_heard;
+        }
         linked |= (uint32_t) (votes > voters / 2) << one;
     }
     return linked & among;
