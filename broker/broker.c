@@ -522,7 +522,7 @@ s_reload_keys (broker_t *self)
 }
 
 //  Exchanges with the cluster what both need to know in this turn: the records that all
-//  brokers can read, and the room that the core keeps on the disk.
+//  brokers can read, and the room on their disks.
 
 static void
 s_ask_cluster (broker_t *self)
@@ -533,6 +533,7 @@ s_ask_cluster (broker_t *self)
     cluster_tell_records (cluster, self->core);
     cluster_keep_room (cluster, disk_reserve (self->core), disk_margin (self->core),
                        journal_totals (self->journal).weight);
+    disk_note_standby (self->core, cluster_full_capacity (cluster));
     cluster_share_keys (cluster, self->core, self->now);
     if (auth_heed (self->entrants.keys, core_access (self->core)))
         s_reload_keys (self);

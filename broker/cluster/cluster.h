@@ -84,6 +84,10 @@ void cluster_transfer_leadership (cluster_t *self);
 void cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin,
                         uint64_t weight);
 
+//  Returns the largest journal that a member with a full disk can hold, or 0 when no other
+//  member is full.
+uint64_t cluster_full_capacity (const cluster_t *self);
+
 //  Returns how long disks of members have been stalled, if the other members are no
 //  majority; otherwise 0.
 uint64_t cluster_stalled_ms (const cluster_t *self);

@@ -12,7 +12,8 @@
 //  too few without it, its disk limits the cluster, and the leader refuses pushes, too: the
 //  rest of that disk is for the results of accepted tasks. Hellos also tell how large a
 //  journal each disk can hold. The leader counts only the room that a majority has, so that
-//  a deletion can always be committed.
+//  a deletion can always be committed. Only the leader compacts, so it also does that for a
+//  standby that is full of garbage.
 //
 //  A leader accepts a task once its own disk has it as well. So it also lets another broker
 //  lead when its disk has stored nothing for some time, although the others have.
@@ -149,13 +150,13 @@ s_look_for_files (cluster_t *self)
                    stint_field_text ("store", self->options.store.directory));
 }
 
-//  Returns true when a member runs and has no room to lead.
+//  Returns the last hello of a member that runs and has no room to lead; otherwise null.
 
-static bool
-s_is_full (const cluster_t *self, const member_t *member, int64_t now)
+static const discovery_hello_t *
+s_hello_if_full (const cluster_t *self, const member_t *member, int64_t now)
 {
     const discovery_hello_t *last = discovery_find (&self->discovery, member->address, now);
-    return last && last->id == member->id && last->full;
+    return last && last->id == member->id && last->full ? last : NULL;
 }
 
 //  Lets another broker lead that has room, if there is one. Without a reason this broker
@@ -166,7 +167,7 @@ static void
 s_transfer (cluster_t *self, int64_t now, const char *why)
 {
     const member_t *successor = cluster_successor (self);
-    if (!successor || s_is_full (self, successor, now)
+    if (!successor || s_hello_if_full (self, successor, now)
         || cluster_look (self, successor).stalled_ms)
         return;
     self->room.transfer_at = now + (why ? TRANSFER_AGAIN_MS : REPLICA_ELECTION_MS);
@@ -239,6 +240,20 @@ s_quorum_capacity (const cluster_t *self, int64_t now)
     return needed > 0 ? descending [needed - 1] : 0;
 }
 
+uint64_t
+cluster_full_capacity (const cluster_t *self)
+{
+    const members_t *members = replica_members (self->replica);
+    int64_t now = stint_clock_ms ();
+    uint64_t most = 0;
+    for (uint32_t index = 0; index < members->count; index++) {
+        const discovery_hello_t *full = s_hello_if_full (self, &members->list [index], now);
+        if (full && full->capacity > most)
+            most = full->capacity;
+    }
+    return most;
+}
+
 void
 cluster_look_for_room (cluster_t *self, int64_t now)
 {
@@ -299,7 +314,7 @@ cluster_trim_past_full (const cluster_t *self, int64_t now)
     for (uint32_t index = 0; index < members->count; index++) {
         const member_t *member = &members->list [index];
         int64_t heard_at;
-        bool full = s_is_full (self, member, now);
+        bool full = s_hello_if_full (self, member, now) != NULL;
         any |= full;
         if (full || member->id == replica_leader (self->replica))
             continue;

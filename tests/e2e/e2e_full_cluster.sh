@@ -1,5 +1,5 @@
 #!/bin/bash
-#  Results fill the disks of all brokers, or of both standbys, and stint drop empties them.
+#  Results fill the disks of one, two or all brokers, and stint drop empties them.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: system
@@ -12,8 +12,8 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/full_scene.sh
 STINT_BROKER=$(places broker 1 2 3)
 
-#  Fills and empties a cluster whose disks have these sizes in MiB: try_disks SIZE SIZE SIZE
-try_disks ()
+#  Starts a cluster whose disks have these sizes in MiB: start_on_disks SIZE SIZE SIZE
+start_on_disks ()
 {
     local index
     rm -f "$home"/broker.*.log
@@ -23,9 +23,12 @@ try_disks ()
         start_member $index '' --store "$mounted/$index/store"
     done
     await 'three brokers are a cluster' is_replicated
-    fill_with_results 80
+}
+
+empty_and_stop ()
+{
     empty_by_dropping
-    await 'all brokers have all blocks' is_replicated
+    await 'all brokers have room and all blocks' is_replicated
     kill_members 1 2 3
     umount "$mounted"/[123]
 }
@@ -33,6 +36,17 @@ try_disks ()
 mkdir "$home/disk"
 mount -t tmpfs -o size=1m tmpfs "$home/disk" || skip 'a tmpfs cannot be mounted'
 mounted=$home/disk
-try_disks 28 28 28
-try_disks 200 28 24
-echo "two clusters with full disks were emptied, and no task ran twice; $SECONDS s"
+for sizes in '28 28 28' '200 28 24'; do
+    # shellcheck disable=SC2086
+    start_on_disks $sizes
+    fill_with_results 80
+    empty_and_stop
+done
+
+#  The deleted results are less garbage than a leader with room compacts for its own sake
+start_on_disks 200 200 24
+make_results 28
+ask -q wait "$newest" > /dev/null || fail 'one full disk stops the cluster'
+await_text "link.3 has a full disk" cluster
+empty_and_stop
+echo "three clusters with full disks were emptied, and no task ran twice; $SECONDS s"

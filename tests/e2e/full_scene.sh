@@ -11,8 +11,8 @@ is_halted ()
 }
 
 #  Pushes a large task that never runs, so that compaction has to copy it. Then runs tasks with
-#  results of 500 kB until no more of them start: fill_with_results TASKS
-fill_with_results ()
+#  results of 500 kB: make_results TASKS
+make_results ()
 {
     tasks=$1
     : > "$home/runs"
@@ -21,6 +21,12 @@ fill_with_results ()
     seq 2 "$tasks" | ask -q map scan --detach --batch night > /dev/null || fail 'the tasks are refused'
     newest=$(ask -q push scan 1) || fail 'the last task is refused'
     start_worker scan --slots 2 --exec "echo >> '$home/runs'; head -c 500000 /dev/urandom"
+}
+
+#  Like make_results, and waits until no more tasks start.
+fill_with_results ()
+{
+    make_results "$1"
     await 'no task starts on the full disk' is_halted
 }
 

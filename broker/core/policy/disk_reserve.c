@@ -100,11 +100,19 @@ disk_note (core_t *core, uint64_t room, uint64_t push)
     disk->full |= disk->deferred > 0;
     disk->dropped &= disk->full;
 
-    journal_pressure_t pressure = disk->full ? JOURNAL_SHORT : JOURNAL_ROOMY;
+    bool helps_standby = disk->standby > journal_totals (core->journal).live + reserve;
+    journal_pressure_t pressure =
+        disk->full || helps_standby ? JOURNAL_SHORT : JOURNAL_ROOMY;
     if (disk->dropped || disk_is_low (core))
         pressure = JOURNAL_URGENT;
     uint64_t for_deletions = room / 2 < margin / 8 ? room / 2 : margin / 8;
     journal_press (core->journal, pressure, room - for_deletions);
+}
+
+void
+disk_note_standby (core_t *core, uint64_t capacity)
+{
+    core->disk.standby = capacity;
 }
 
 void

@@ -43,6 +43,11 @@ uint64_t disk_wanted (core_t *core, uint64_t size);
 //  disk_note the disk space is not limited.
 void disk_note (core_t *core, uint64_t room, uint64_t push);
 
+//  Tells the core the largest journal that a standby with a full disk can hold; 0: no
+//  standby is full. If the live records and the reserve fit into that, the core compacts as
+//  it does on a full disk of its own.
+void disk_note_standby (core_t *core, uint64_t capacity);
+
 //  Tells the core how many bytes the store takes on the disk, and how many bytes the file
 //  system has left, for the answers to queries.
 void disk_measure (core_t *core, uint64_t taken, uint64_t left);

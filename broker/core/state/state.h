@@ -79,6 +79,7 @@ typedef struct {
     uint64_t waiting;     //  Bytes on their way to the disk at the last report
     uint64_t taken;       //  Bytes that the store takes on the disk
     uint64_t left;        //  Free bytes of its file system
+    uint64_t standby;     //  Largest journal that a full standby can hold; 0: none is full
     uint64_t stalled_ms;  //  How long the disk has not responded; 0: it responds
     histogram_t commits;  //  How long commits of the engine took
 } disk_space_t;

@@ -104,6 +104,25 @@ Test (core_disk, a_push_that_does_not_fit_is_refused_and_a_smaller_one_is_not)
     cr_assert (rig_hear (s_rig, s_client, STP_ACCEPTED));
 }
 
+Test (core_disk, garbage_is_compacted_for_a_full_standby_that_can_hold_the_rest)
+{
+    static char payload [2000000];
+    core_t *core = s_rig->core;
+    memset (payload, 'x', sizeof payload - 1);
+    rig_push (s_rig, s_client, "bread", 4, 1, payload);
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", 4, 0, 0);
+    rig_ask (s_rig, s_client, STP_DROP, "i", 4, 0, 0);
+    uint64_t reserve = disk_reserve (core);
+
+    disk_note_standby (core, reserve);
+    disk_note (core, 9 * reserve, 0);
+    cr_assert_eq (journal_oldest (core_journal (core)), 0);
+    disk_note_standby (core, 2 * reserve);
+    disk_note (core, 9 * reserve, 0);
+    cr_assert_neq (journal_oldest (core_journal (core)), 0);
+    cr_assert_not (disk_is_full (core));
+}
+
 Test (core_disk, tasks_begin_and_end_and_are_cancelled_without_room_for_more)
 {
     disk_note (s_rig->core, s_reserve / 2, 0);
