@@ -1,11 +1,14 @@
 """Prefetch: quick tasks wait at their worker, but never for long behind a slow one."""
 #  SPDX-License-Identifier: MPL-2.0
 import os
+import pathlib
 import random
 import signal
+import time
 import unittest
 
 from scene import TIMEOUT, until
+from test_life import is_alive
 import test_processes
 
 #  block() keeps the GIL until the test closes a FIFO
@@ -74,8 +77,25 @@ class Prefetch(test_processes.Programs):
         behind = self.push_quick(range(5, 20))
         self.client.group.resume(self.group)
         self.assertEqual(worker.wait(TIMEOUT), -signal.SIGSEGV)
-        until("the broker knows", lambda: [one.state() for one in (*before, crash, *behind)]
-              == ["done"] * 5 + ["running"] + ["ready"] * 15)
+        #  A worker that stalls returns a task, and may then run the next one first
+        ran = self.runs()
+        expected = ["done" if number in ran else "ready" for number in range(20)]
+        until("the broker knows", lambda: [one.state() for one in (*before, *behind)] == expected)
+        self.assertEqual(crash.state(), "running")
+
+    def test_the_last_messages_of_a_crashed_worker_wait_for_a_slow_broker(self):
+        worker = self.command(SOURCE)
+        held = self.push("hold")
+        until("it runs", self.flag("runs").exists)
+        relay = int(pathlib.Path(f"/proc/{worker.pid}/task/{worker.pid}/children").read_text())
+        self.broker.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.broker.send_signal, signal.SIGCONT)
+        self.end(worker, signal.SIGKILL)
+        time.sleep(1)
+        self.assertTrue(is_alive(relay))
+        self.broker.send_signal(signal.SIGCONT)
+        until("the relay exits", lambda: not is_alive(relay))
+        self.assertEqual(held.state(), "running")
 
     def test_a_drain_returns_waiting_tasks(self):
         worker = self.warm_up()

@@ -39,6 +39,7 @@ Key = tuple[int, int]  # task and fence
 Result = Sequence[Any]  # an element of RESULT
 
 PIPE_RATE = 32 << 20  # bytes a second; large payloads get the time to reach the worker
+PING_SECONDS = 0.005  # between two checks whether a ping is answered
 SMALL_BYTES = 64 * wire.INLINE  # of results that certainly fit into a message
 LOG_FIELDS = 16  # bytes that a log takes in an element of RESULT, besides its own
 STANDARD_ERROR = 2  # the kind of PEEK that asks for the log
@@ -102,6 +103,7 @@ class Relay(Peer):
         self._allowed: wire.Fields = {}  # the last CREDIT
         self._identity, self._numbers = identity(), itertools.count(1)
         self._registering = 0  # number of the last READY
+        self._pinging = 0  # number of the unanswered ping on this connection
         self._timed = 0, 0.0  # number of the RESULT whose round trip is measured, and its time
         self._stall: Optional[asyncio.TimerHandle] = None
         self._idling: Optional[asyncio.TimerHandle] = None
@@ -154,6 +156,17 @@ class Relay(Peer):
         self._waiting.clear()
         self._flush()
 
+    async def await_broker(self) -> None:
+        """Returns when the broker has read all messages after abandon(), or is lost.
+
+        Tasks may arrive until the first ping is answered. The second one follows their return.
+        """
+        for _ in range(2):
+            self._pinging = next(self._numbers)
+            self.send(wire.QUERY, r=self._pinging, o="ping")
+            while self._pinging and self.ready:
+                await asyncio.sleep(PING_SECONDS)
+
     # ---------------------------------------------------------------------------------------------
     #  Messages to the broker
 
@@ -185,6 +198,7 @@ class Relay(Peer):
         return key in self._stuck
 
     def begin(self) -> None:
+        self._pinging = 0
         unsure = [item[:2] for items in self._unsure.values() for item in items]
         held = [*self._list_held(), *unsure]
         self._registering, self._allowed = next(self._numbers), {"c": self._credit(),
@@ -258,6 +272,9 @@ class Relay(Peer):
     #  Messages from the broker
 
     def hear(self, command: int, fields: wire.Fields, frames: wire.Frames) -> None:
+        if self._pinging and fields.get("r") == self._pinging:
+            self._pinging = 0
+            return
         if command == wire.TASK:
             self._offer(fields, frames)
         elif command in (wire.REVOKE, wire.STALE):

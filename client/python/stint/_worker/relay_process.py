@@ -1,7 +1,7 @@
 """The process of the relay: it reads the worker's messages, and guards the worker.
 
-When the worker dies, this process ends its programs, and then exits without a word to the broker,
-as if it had died, too. The broker then knows that one of the running tasks may be the cause.
+When the worker dies, this process ends its programs, and returns the tasks that have not begun. It
+then exits without BYE, as if it had died, too, so that the broker suspects the running tasks.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
@@ -22,7 +22,6 @@ from .relay import Relay
 GATHER_SECONDS = 0.008  # most between two reads while the slots have enough tasks
 GATHER_BYTES = 32 << 10  # of one read, from which on the worker might have to wait for the next
 WATCH_SECONDS = 1  # between two checks that the worker is alive
-LAST_SECONDS = 0.05  # for the last messages to the broker, if the worker has died
 QUIT_SECONDS = 2  # for BYE, if the worker has exited without waiting for that
 
 
@@ -62,8 +61,9 @@ class _Process:
             return
         if self._relay:
             self._relay.abandon()
-            await asyncio.sleep(LAST_SECONDS)
         guard.end_all(mark, worker)
+        if self._relay:
+            await self._relay.await_broker()
 
     def _read_some(self) -> None:
         """Reads, and lets results gather for half of the waiting tasks, each with two messages.
