@@ -91,7 +91,7 @@ $(if $(MODE_$(MODE)),,$(error MODE=$(MODE): there are $(MODES)))
 
 #  Includes carry their path. Only the installed headers include stint.h without one.
 INCLUDES := -I. -Icommon
-COMPILE = -std=c11 -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) $(WARNINGS) \
+COMPILE = -std=c11 -pipe -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) $(WARNINGS) \
           $(MODE_$(MODE)) $(LIB_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-needed \
        -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack $(CFLAGS) $(LDFLAGS)
@@ -99,6 +99,9 @@ LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-neede
 #  The unit tests take longer to optimize than to run.
 $(B)/tests/unit/%.o: MODE_release := -O0 -g1
 $(B)/tests/unit/%.o: MODE_asan += -O0
+
+#  The simulator must be fast, but needs only line numbers; MODE=debug is for a debugger.
+$(B)/tests/sim/%.o $(B)/tests/support/%.o $(B)/tests/fuzz/%.o: MODE_release += -g1
 
 #  Objects depend on a checksum of this section without its comments, not on the whole Makefile.
 FLAGS_STAMP := $(B)/flags.$(firstword $(shell \
