@@ -448,6 +448,17 @@ s_take_all (task_line_t *self, json_reader_t *reader)
     return attempts.kind == JSON_NULL || s_take_attempts (self, &attempts, has_state);
 }
 
+//  Refuses a line that stint export has written in place of a task, with the reason in it.
+
+static void
+s_fail_missing (task_line_t *self)
+{
+    text_first_line (stint_bytes_of (self->missing), sizeof self->fault - 8, self->fault,
+                     sizeof self->fault);
+    if (!self->fault [0])
+        snprintf (self->fault, sizeof self->fault, "it has \"missing\" in place of a task");
+}
+
 bool
 task_line_amend (task_line_t *self, char *line)
 {
@@ -459,8 +470,7 @@ task_line_amend (task_line_t *self, char *line)
         snprintf (self->fault, sizeof self->fault, "it is not a JSON object: %s",
                   reader.fault);
     else if (self->missing)
-        text_first_line (stint_bytes_of (self->missing), sizeof self->fault - 8,
-                         self->fault, sizeof self->fault);
+        s_fail_missing (self);
     else if (self->steps.size > 0 && (self->schedule || !self->payload.data))
         snprintf (self->fault, sizeof self->fault, "it has steps, but is no task");
     else if (!self->group)
@@ -483,5 +493,5 @@ task_line_amend (task_line_t *self, char *line)
                  || self->meta_count + self->after_count + self->batch_count > 0))
         snprintf (self->note, sizeof self->note,
                   "options of a task have no effect without a \"payload\"");
-    return !self->fault [0] && !self->missing;
+    return !self->fault [0];
 }
