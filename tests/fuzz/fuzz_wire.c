@@ -336,6 +336,10 @@ s_same_items (stint_message_t *one, stint_message_t *other)
     stint_item_t item, again;
     while (stint_wire_next (one, &item)) {
         must (stint_wire_next (other, &again), "an element is gone");
+        //  The bytes left out of a log are written only with a log
+        if ((one->command == STP_RESULT || one->command == STP_LEASE)
+            && item.terms.size == 0)
+            item.number = 0;
         must (item.id == again.id && item.fence == again.fence
                   && item.number == again.number && item.verdict == again.verdict
                   && item.attempts == again.attempts && item.delay == again.delay,
