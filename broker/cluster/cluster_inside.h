@@ -46,6 +46,7 @@ typedef struct {
     uint64_t weight;      //  Bytes of the journal while the broker serves
     uint64_t capacity;    //  Largest journal that the own disk can hold; 0: unknown
     uint64_t quorum;      //  Largest journal that enough other disks can hold; 0: unknown
+    uint64_t standby;     //  Result of cluster_full_capacity
     uint64_t used;        //  Bytes of the disk in use at the last look
     int64_t look_at;      //  When to look at the disk again
     int64_t transfer_at;  //  When the disk may let another broker lead

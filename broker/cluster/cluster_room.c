@@ -240,11 +240,10 @@ s_quorum_capacity (const cluster_t *self, int64_t now)
     return needed > 0 ? descending [needed - 1] : 0;
 }
 
-uint64_t
-cluster_full_capacity (const cluster_t *self)
+static uint64_t
+s_full_capacity (const cluster_t *self, int64_t now)
 {
     const members_t *members = replica_members (self->replica);
-    int64_t now = stint_clock_ms ();
     uint64_t most = 0;
     for (uint32_t index = 0; index < members->count; index++) {
         const discovery_hello_t *full = s_hello_if_full (self, &members->list [index], now);
@@ -252,6 +251,12 @@ cluster_full_capacity (const cluster_t *self)
             most = full->capacity;
     }
     return most;
+}
+
+uint64_t
+cluster_full_capacity (const cluster_t *self)
+{
+    return self->room.standby;
 }
 
 void
@@ -272,6 +277,7 @@ cluster_look_for_room (cluster_t *self, int64_t now)
         cluster_send_hellos (self, now);
     self->room.crowded = s_serves (self) && s_is_crowded (self);
     self->room.quorum = s_quorum_capacity (self, now);
+    self->room.standby = s_full_capacity (self, now);
     if (replica_role (self->replica) == REPLICA_ELECTED && self->room.full
         && now >= self->room.transfer_at)
         s_transfer (self, now, NULL);
