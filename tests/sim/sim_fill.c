@@ -15,6 +15,9 @@
 #define QUIET_TURNS 20    //  Turns without a reply or a block that mean a standstill
 #define TURNS_MAX 20000   //  Most turns until a standstill
 
+#define STANDBY_SEEDS 256  //  For one seed in so many, the full disk is that of a standby
+#define STANDBY_REST (SIM_FILL_REST + 6 * SIM_FILL_SEEDS)  //  The remainder of these seeds
+
 typedef struct {
     uint64_t fence;    //  Of the only attempt; 0: it has not begun
     uint32_t session;  //  Session of the worker that holds the attempt; 0: none
@@ -29,6 +32,7 @@ typedef struct {
     uint64_t first;                //  Number of the first task that runs
     uint32_t result_max;           //  Bytes of the largest result
     uint32_t done;                 //  Acknowledged results
+    uint64_t standby;              //  Largest journal on a standby's disk; 0: no standby
     s_attempt_t attempts [TASKS];  //  By task, from `first` on
 } s_fill_t;
 
@@ -86,6 +90,17 @@ s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
     self->pushed += count;
     sim_check (self->sim, tasks_find (&self->sim->broker.core->tasks, self->pushed), "L9",
                "task %lu is refused, although no result is stored", self->pushed);
+}
+
+//  Cancels or drops the tasks of the group that runs.
+
+static void
+s_change (s_fill_t *self, stp_command_t command)
+{
+    stint_wire_begin (&s_out, command);
+    stint_wire_number (&s_out, 'r', 1);
+    stint_wire_text (&s_out, 'g', "scan");
+    s_send (self->sim, self->client);
 }
 
 //  Connects a worker, which claims the attempts of its former session, if it had one.
@@ -178,7 +193,7 @@ s_hear (s_fill_t *self, const reply_t *reply)
 //  The broker
 
 static void
-s_start (s_fill_t *self)
+s_start (s_fill_t *self, uint64_t store_max)
 {
     sim_t *sim = self->sim;
     state_limits_t limits = sim->plan.limits;
@@ -189,7 +204,7 @@ s_start (s_fill_t *self)
     limits.heartbeats_max = 0;
     limits.block = 16384;
     limits.waiting_max = limits.memory_max = 1 << 26;
-    limits.store_max = STORE_MAX;
+    limits.store_max = store_max;
     limits.defaults = (record_settings_t){.max_tasks = 4096,
                                           .max_bytes = 1 << 26,
                                           .max_attempts = 1,
@@ -225,6 +240,13 @@ s_store (sim_t *sim)
         sim->disk.kept -= sim_disk_block (&sim->disk, ++sim->disk.trimmed)->size;
 }
 
+static bool
+s_standby_is_full (const s_fill_t *self)
+{
+    const sim_t *sim = self->sim;
+    return sim->disk.kept + disk_reserve (sim->broker.core) > self->standby;
+}
+
 //  Runs the broker and the workers until a standstill.
 
 static void
@@ -236,6 +258,7 @@ s_settle (s_fill_t *self)
         sim_check (sim, turns < TURNS_MAX, "L5", "the broker never rests on a full disk");
         uint64_t blocks = sim->disk.appended + sim->disk.trimmed;
         sim->broker.now += TURN_MS;
+        disk_note_standby (sim->broker.core, s_standby_is_full (self) ? self->standby : 0);
         s_note_room (sim, 0);
         bool busy = s_work (self);
         busy |= core_run (sim->broker.core, sim->broker.now, effects);
@@ -258,21 +281,18 @@ s_drop (s_fill_t *self)
     sim_story (sim, "operator", 0,
                "drops results after %u tasks; %lu of %lu bytes are used", done,
                sim->disk.kept, sim->disk.owned);
-    stint_wire_begin (&s_out, STP_DROP);
-    stint_wire_number (&s_out, 'r', 1);
-    stint_wire_text (&s_out, 'g', "scan");
-    s_send (sim, self->client);
+    s_change (self, STP_DROP);
     uint64_t gate = journal_gate (sim->broker.journal);
     s_settle (self);
     sim_check (sim, sim->disk.confirmed >= gate, "L9", "a deletion waits for room");
     sim_check (sim, self->done > done || done == TASKS, "L9", "a deletion makes no room");
 }
 
-void
-sim_fill_live (sim_t *sim)
+static void
+s_fill_leader (sim_t *sim)
 {
     s_fill_t self = {.sim = sim};
-    s_start (&self);
+    s_start (&self, STORE_MAX);
     self.result_max = BODY_MAX >> s_draw (&self, 5);
     if (s_draw (&self, 2))
         s_push (&self, "idle", 1 + s_draw (&self, 3000), 1);
@@ -296,6 +316,42 @@ sim_fill_live (sim_t *sim)
     s_drop (&self);
     sim_check (sim, !disk_is_full (sim->broker.core), "L9",
                "the disk stays full without any result");
+}
+
+//  Deletes tasks while the leader has room and a standby has none. The standby is first too
+//  small for the remaining tasks, and then large enough for half of the deleted ones, too.
+
+static void
+s_fill_standby (sim_t *sim)
+{
+    s_fill_t self = {.sim = sim};
+    s_start (&self, 0);
+    for (uint32_t count = 30 + s_draw (&self, 10); count > 0; count--) {
+        s_push (&self, "idle", 1, 1 + s_draw (&self, BODY_MAX / 4));
+        s_push (&self, "scan", 1, BODY_MAX - s_draw (&self, BODY_MAX / 4));
+        s_settle (&self);
+    }
+    s_change (&self, STP_CANCEL);
+    s_change (&self, STP_DROP);
+    s_settle (&self);
+
+    uint64_t live = journal_totals (sim->broker.journal).live, blocks = sim->disk.appended;
+    self.standby = disk_reserve (sim->broker.core) + live / 2;
+    s_settle (&self);
+    sim_check (sim, sim->disk.appended == blocks, "L5",
+               "the leader compacts for a standby that cannot hold the live records");
+    self.standby += sim->disk.kept / 2;
+    s_settle (&self);
+    sim_check (sim, !s_standby_is_full (&self), "L9", "a deletion leaves a standby full");
+}
+
+void
+sim_fill_live (sim_t *sim)
+{
+    if (sim->plan.seed % STANDBY_SEEDS == STANDBY_REST)
+        s_fill_standby (sim);
+    else
+        s_fill_leader (sim);
     const char *fault = core_audit_fault (sim->broker.core);
     sim_check (sim, !fault, "S14", "%s", fault);
 }

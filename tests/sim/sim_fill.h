@@ -6,6 +6,9 @@
 //  or numerous, lie at the beginning of the journal, so compaction has to copy them first.
 //  The world checks that each deletion becomes durable, and that all tasks end (L9); that
 //  no task starts while a result waits (S16); and that no task runs twice (L2).
+//
+//  In a variant, the full disk is that of a standby, which holds a copy of the journal. A
+//  deletion must make room there, although only the leader compacts (L9).
 
 #ifndef SIM_FILL_H
 #define SIM_FILL_H
