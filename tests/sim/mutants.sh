@@ -17,8 +17,8 @@
 #
 #  A bug that the simulator finds only once in hundreds or thousands of seeds is marked
 #  "(rare: SEED)" in the table. Its search begins with this seed, which has shown the bug, and has
-#  ten times as many seeds in case the simulation has changed. RARE_SECONDS limits that search; a
-#  bug that is not reached in this time is counted separately.
+#  ten times as many seeds in case the simulation has changed. After RARE_SECONDS, that search begins
+#  no further seed; a bug that it has not reached is counted separately.
 #
 #  --common: tries all bugs that are not rare.
 #  --none: only checks the quoted lines, as part of make check.
@@ -83,7 +83,8 @@ try ()
         echo "WRONG   $name does not compile, see $dir/log" > "$dir/result"
         return
     fi
-    said=$(${limit:+timeout "$limit"} "$dir/sim" --mutant --processes 1 --seed "$first" --seeds "$seeds" 2> "$dir/log")
+    local began=$SECONDS
+    said=$("$dir/sim" --mutant --processes 1 --seed "$first" --seeds "$seeds" ${limit:+--within "$limit"} 2> "$dir/log")
     status=$?
     if [ "$status" -eq 1 ] && [ -n "$said" ]; then
         #  shellcheck disable=SC2086
@@ -93,7 +94,7 @@ try ()
         [[ $1 != [1-9]* ]] || first=$((first + $1 - 1))  # a crash gives no count, or 0
         echo "$first" > "$dir/seed"
         rm -f "$dir/sim" "$dir/mutant.o"
-    elif [ "$status" -eq 124 ]; then
+    elif [ "$status" -eq 0 ] && [ -n "$limit" ] && [ $((SECONDS - began)) -ge "$limit" ]; then
         echo "unseen  $name: not reached within $limit s" > "$dir/result"
     else
         echo "ALIVE   $name: $promise ($file, exit code $status)" > "$dir/result"
