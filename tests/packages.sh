@@ -66,13 +66,13 @@ unit      tzdata           file     /usr/share/zoneinfo/Europe/Berlin
 -         python3-asyncssh python   asyncssh
 -         python3-jsonschema python jsonschema
 -         python3-pip      python   pip
--         python3-pytest   python   pytest
+suites    python3-pytest   python   pytest
 -         python3-boto3    python   boto3
 -         python3-pycurl   python   pycurl
 -         npm              program  npm
 -         python3-celery   python   celery
--         python3-joblib   python   joblib
--         python3-cloudpickle python cloudpickle
+suites    python3-joblib   python   joblib
+suites    python3-cloudpickle python cloudpickle
 -         openssh-client   program  ssh
 -         iproute2         program  ip
 -         e2fsprogs        program  mkfs.ext4

@@ -28,7 +28,7 @@ mkdir -p $logs
 began=$SECONDS
 rows=()
 
-#  Runs one part: part NAME COMMAND...
+#  Runs one part, and lists the checks that it has skipped: part NAME COMMAND...
 part ()
 {
     local name=$1 since=$SECONDS
@@ -39,6 +39,7 @@ part ()
         printf 'FAILED  %-10s %5d s  see %s\n' "$name" $((SECONDS - since)) "$logs/$name.log"
         echo "$name" >> $logs/failed
     fi
+    sed -n "s/^SKIP: /skipped $name: /p" "$logs/$name.log"
 }
 
 #  Prints the number before a text in the log of a part, or 0: before PART TEXT
@@ -146,7 +147,7 @@ write_table ()
 
 #  Installs the packages that the scripts below need
 scripts=$(grep -o 'e2e_[a-z_]*' tests/chaos/proof.sh | grep -v '_$' | sort -u | paste -sd '|')
-tests/run.sh --only "($scripts)\$" --packages all | xargs sh tests/packages.sh || exit
+tests/run.sh --only "($scripts)\$" --packages all | xargs sh tests/packages.sh suites || exit
 
 export STINT_BIN=$bin SEED=${SEED:-$((RANDOM * 32768 + RANDOM + 1))}
 echo "proof: SEED=$SEED"
