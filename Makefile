@@ -285,7 +285,17 @@ $(FLAGS_STAMP):
 SOURCE = $<
 $(B)/%.o: %.c $(FLAGS_STAMP) | $(B)/raft
 	@mkdir -p $(@D) && echo "  cc    $<"
-	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $(SOURCE)
+	$(Q)$(CC) $(COMPILE) $(patsubst %.gch,-include %,$(filter %.gch,$^)) -MMD -MP -c -o $@ $(SOURCE)
+
+#  Parsing the state of the core is much of the work in these folders, so each has it as a
+#  precompiled header, with the flags of its objects. gcc ignores such a header if another version
+#  wrote it; clang would fail. make warnings uses none, and thus detects a missing include.
+PRECOMPILED := $(if $(findstring clang,$(CC)),,broker/core tests/sim tests/unit/broker/core)
+$(foreach folder,$(PRECOMPILED),$(eval $(call below,$(folder)): $(B)/$(folder)/precompiled.h.gch))
+
+$(B)/%/precompiled.h.gch: broker/core/state/state.h $(FLAGS_STAMP) | $(B)/raft
+	@mkdir -p $(@D) && echo "  pch   $*" && echo '#include "$<"' > $(basename $@)
+	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $(basename $@)
 
 #  This file says whether the build uses libraft, "yes" or "no". Only RAFT=no turns a yes into a
 #  no, so that a build does not lose its clusters under sudo, with another PKG_CONFIG_PATH.
@@ -304,7 +314,7 @@ $(WITH_RAFT): SOURCE = $(call source_if_raft,yes)
 $(WITHOUT_RAFT): SOURCE = $(call source_if_raft,no)
 $(WITH_RAFT) $(WITHOUT_RAFT): $(B)/raft
 
--include $(wildcard $(SOURCES:%.c=$(B)/%.d))
+-include $(wildcard $(SOURCES:%.c=$(B)/%.d) $(PRECOMPILED:%=$(B)/%/precompiled.h.d))
 
 #  ---------------------------------------------------------------------------------
 #  Debian packages: only those that the goals need. Test scripts name their own.
@@ -425,7 +435,7 @@ lint: | $(B)/raft
 
 #  Both compilers, each in a folder of its own, with every warning an error.
 warnings: | packages
-	@$(MAKE) B=.build/gcc CC=gcc CFLAGS=-Werror objects
+	@$(MAKE) B=.build/gcc CC=gcc CFLAGS=-Werror PRECOMPILED= objects
 	@$(MAKE) B=.build/clang CC=clang CFLAGS=-Werror objects
 	@echo 'warnings: ok, none with gcc and clang'
 

@@ -44,6 +44,11 @@ murder "$broker"
 build
 "${cluster[@]}" --check-config > "$home/config.log" 2>&1 || fail 'a later libraft is not used'
 
+#  The compiler does not list the parts of a precompiled header among an object's dependencies.
+echo '#error the header was read' >> "$copy/broker/core/state/streak.h"
+says 'the header was read' make -C "$copy" PACKAGES= .build/release/broker/core/core.o ||
+    fail 'a change of a precompiled header compiles nothing'
+
 sed -i 's/^WARNINGS := /&-Wundef /' "$copy/Makefile"
 build .build/release/common/proto/stint_sum.o
 [ "$compiled" -eq 1 ] || fail 'a change of the flags compiles nothing'

@@ -62,11 +62,17 @@ plant ()
         }' "$table" "$2" > "$3"
 }
 
+compile ()
+{
+    #  shellcheck disable=SC2086
+    $CC $COMPILE -O1 -g0 -w -c "$@"
+}
+
 #  Builds and runs a simulator with one bug: try NAME FILE PROMISE
 try ()
 {
     local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
-    local limit='' first=${known[$1]:-1}
+    local limit='' first=${known[$1]:-1} include=()
     if [[ $promise =~ ^\(rare:\ ([0-9]+)\) ]]; then
         first=${BASH_REMATCH[1]} seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
     fi
@@ -75,8 +81,9 @@ try ()
         echo "WRONG   $name: its lines do not stand in $file exactly once" > "$dir/result"
         return
     fi
+    [[ $file != broker/core/* ]] || include=(-include "$place/precompiled.h")
     #  shellcheck disable=SC2086
-    if ! $CC $COMPILE -O1 -g0 -w -c \
+    if ! compile "${include[@]}" \
             -o "$dir/mutant.o" "$dir/$(basename "$file")" 2> "$dir/log" ||
         ! $CC $LINK -s -pie -o "$dir/sim" "$dir/mutant.o" \
             ${objects/"$build/${file%.c}.o"/} $LIBS 2>> "$dir/log"; then
@@ -112,6 +119,12 @@ entries ()
         *) grep "^$only " <<< "$all" ;;
     esac
 }
+
+if [ "$only" != --none ]; then
+    mkdir -p $place
+    echo '#include "broker/core/state/state.h"' > $place/precompiled.h
+    compile -o $place/precompiled.h.gch $place/precompiled.h || exit
+fi
 
 names=()
 wrong=0
