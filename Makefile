@@ -34,7 +34,7 @@
 #
 #  MODE=debug, asan, tsan or coverage builds into .build/$(MODE) instead. CC=clang works too.
 #  V=1 prints the commands. CPPFLAGS, CFLAGS and LDFLAGS are added to the project's own flags;
-#  after a change of these or of CC, run make clean.
+#  after a change of these or of CC, run make clean. CFLAGS=-g lets a debugger show variables.
 #  Missing Debian packages are listed and then installed, with sudo if necessary;
 #  PACKAGES= installs nothing. RAFT=no builds a single broker, without libraft.
 #  Without lowdown, only the man pages of the C library are built.
@@ -80,8 +80,8 @@ SANITIZED := -fsanitize=address,undefined -fno-sanitize-recover=undefined
 
 #  The tuning is for any x86-64 of the last ten years: it clears rows with stores and not
 #  with rep stos, which is slow to start and took a twentieth of the broker's time.
-#  The reports of sanitizers need only line numbers, and -g1 compiles them a fifth faster.
-MODE_release := -O2 $(if $(filter x86_64,$(MACHINE)),-mtune=skylake) $(HARDENED)
+#  Backtraces, profiles and sanitizers need only line numbers, and -g1 compiles faster.
+MODE_release := -O2 -g1 $(if $(filter x86_64,$(MACHINE)),-mtune=skylake) $(HARDENED)
 MODE_debug := -O0
 MODE_asan := -O1 -g1 $(SANITIZED) -fno-omit-frame-pointer
 MODE_coverage := -O0 --coverage
@@ -99,9 +99,6 @@ LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-neede
 #  The unit tests take longer to optimize than to run.
 $(B)/tests/unit/%.o: MODE_release := -O0 -g1
 $(B)/tests/unit/%.o: MODE_asan += -O0
-
-#  The simulator must be fast, but needs only line numbers; MODE=debug is for a debugger.
-$(B)/tests/sim/%.o $(B)/tests/support/%.o $(B)/tests/fuzz/%.o: MODE_release += -g1
 
 #  Objects depend on a checksum of this section without its comments, not on the whole Makefile.
 FLAGS_STAMP := $(B)/flags.$(firstword $(shell \
