@@ -145,7 +145,7 @@ rig_seal (rig_t *self)
     uint64_t before = self->sealed;
     while (journal_take (core_journal (self->core), &number, &block))
         s_store (self, number, block);
-    if (self->sealed > before)
+    if (self->sealed > before && !self->never_crashes)
         self->blocks [self->sealed].digest = core_digest (self->core);
 }
 
@@ -205,6 +205,7 @@ rig_crash (rig_t *self, uint64_t number)
 {
     rig_check (number >= self->durable && number <= self->sealed,
                "number >= self->durable && number <= self->sealed");
+    rig_check (!self->never_crashes, "the blocks have no digests to check the replay");
     core_post_destroy (&self->post);
     core_destroy (&self->core);
     for (size_t index = 0; index < self->waits_count; index++)

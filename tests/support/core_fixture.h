@@ -39,6 +39,7 @@ typedef struct {
     int64_t now;               //  Simulated time
     uint64_t chance;           //  Random state
     bool keeps_up;             //  Each block is durable at once
+    bool never_crashes;        //  Blocks need no digest, which is slow for a large core
     rig_block_t *blocks;       //  Blocks on the disk, by number
     uint64_t sealed;           //  Last sealed block
     uint64_t durable;          //  Last durable block

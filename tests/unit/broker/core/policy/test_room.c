@@ -265,6 +265,7 @@ Test (room, an_hour_of_pushes_is_taken_and_takes_no_more_memory_than_its_beginni
     limits.defaults.max_tasks = 4000000;
     limits.defaults.keep_results = 86400000;
     s_rig = rig_new (&limits);
+    s_rig->never_crashes = true;
     s_worker = rig_worker (s_rig, 1, 1000);
     uint64_t live = 0;
     for (uint64_t push = 1; push <= 3600 * 50 / 20; push++) {
