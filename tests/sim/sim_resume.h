@@ -10,8 +10,8 @@
 //  has given them up, because random faults seldom last long enough.
 void sim_resume_started (sim_t *self, uint32_t peer, sim_attempt_t *held);
 
-//  Note that an attempt was lost with its worker, and that the broker has refused a step
-//  of an attempt.
+//  Note that an attempt was lost with its worker, and that it may not resume: the broker
+//  has refused one of its steps, or a person has given the result of one.
 void sim_resume_lost (sim_t *self, uint64_t id, uint64_t fence, uint8_t former_blame);
 void sim_resume_refused (sim_t *self, uint64_t id, uint64_t fence);
 

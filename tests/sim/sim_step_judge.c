@@ -267,8 +267,10 @@ s_judge_accepted (sim_t *self, sim_steps_t *known, const sim_message_t *message,
     step->told = false;
     if (ask->what == SIM_WRITE && s_before.recorded)
         known->changed = step_changer (ask->fence);
-    if (ask->what == SIM_GIVE)
+    if (ask->what == SIM_GIVE) {
         sim_seen (self, RARE_STEP_GIVEN);
+        sim_resume_refused (self, known->id, sim_task (self, known->id)->fence);
+    }
     s_judge_progress (self, known, ask,
                       ask->fresh || ask->what == SIM_WRITE || ask->what == SIM_GIVE);
     if (ask->what == SIM_UNDO)

@@ -269,6 +269,8 @@ s_give (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
             leave_suspend (core, now, task, now);
         s_record (core, now, ask, checkpoint ? STEP_CHECKPOINT : STEP_RESULT);
         steps_of (&core->steps, ask->id)->given = true;
+        //  The program of a lost attempt may have passed the step, or no longer ask for it
+        task_past_forbid_resume (&core->past, ask->id, task->fence);
         if (waits)
             wait_renew (core, now, ask->task);
         effects_accept (out);

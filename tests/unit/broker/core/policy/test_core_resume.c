@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/policy/session_end.h"
-#include "tests/support/core_fixture.h"
+#include "tests/support/step_scene.h"
 
 #include <criterion/criterion.h>
 
@@ -77,6 +77,15 @@ Test (core_resume, a_cancel_ends_it_in_spite_of_a_retry)
     rig_ask (s_rig, s_client, STP_CANCEL, "i", 1, 0, 0);
     rig_ask (s_rig, s_client, STP_RETRY, "i", 1, 0, 0);
     cr_assert_eq (rig_task (s_rig, 1)->state, STINT_READY);
+    cr_assert_not (s_return ());
+}
+
+Test (core_resume, a_result_that_a_person_gives_for_a_step_ends_it)
+{
+    step_scene_t scene = {.rig = s_rig, .client = s_client};
+    step_scene_say (&scene,
+                    (step_scene_ask_t){.what = "give", .name = "knead", .value = "dough"});
+    step_scene_accepted (&scene);
     cr_assert_not (s_return ());
 }
 
