@@ -164,23 +164,36 @@ s_add_class (const s_plan_t *self, s_group_t *group, backlog_t *backlog, uint32_
     return tasks;
 }
 
-//  Adds the needs that the asker fits, or those that only other pools fit.
+typedef enum {
+    OWN_UNSERVED,  //  The asker fits the need, and no connected worker does
+    OWN_SERVED,    //  The asker and a connected worker fit it
+    FOREIGN        //  Only other pools fit it
+} s_needs_t;
+
+static bool
+s_is_among (const s_plan_t *self, uint32_t group, uint32_t need, s_needs_t needs)
+{
+    bool own = s_fits (self->core, self->asker->session, group, need);
+    if (needs == FOREIGN)
+        return !own && s_has_pool (self, group, need);
+    return own && s_has_worker (self->core, group, need) == (needs == OWN_SERVED);
+}
 
 static uint64_t
-s_add_needs (const s_plan_t *self, s_group_t *group, backlog_t *backlog, bool own)
+s_add_needs (const s_plan_t *self, s_group_t *group, backlog_t *backlog, s_needs_t needs)
 {
     uint64_t tasks = 0;
     for (uint32_t need = self->core->groups.needs.lists [group->slot].head;
          need && backlog->room > 0; need = row_need (self->core, need)->group_node.next) {
-        if (s_fits (self->core, self->asker->session, group->slot, need) == own
-            && (own || s_has_pool (self, group->slot, need)))
+        if (s_is_among (self, group->slot, need, needs))
             tasks += s_add_class (self, group, backlog, need);
     }
     return tasks;
 }
 
 //  The asker's tasks use up the group's limits first: with max_running=1, a task whose
-//  launch is stuck in another pool must not hold up all others.
+//  launch is stuck in another pool must not hold up all others. Among them, those that
+//  no worker fits go first, or they would get none while the others wait for a busy one.
 
 static void
 s_add_group (s_plan_t *self, uint32_t slot)
@@ -196,9 +209,10 @@ s_add_group (s_plan_t *self, uint32_t slot)
     s_group_t *group = &self->groups [self->group_count++];
     size_t classes = (size_t) self->core->groups.needs.lists [slot].count + 1;
     *group = (s_group_t){.slot = slot, .classes = stint_make (classes, sizeof (s_class_t))};
-    uint64_t tasks = s_add_needs (self, group, &backlog, true);
+    uint64_t tasks = s_add_needs (self, group, &backlog, OWN_UNSERVED);
+    tasks += s_add_needs (self, group, &backlog, OWN_SERVED);
     tasks += s_add_class (self, group, &backlog, 0);
-    tasks += s_add_needs (self, group, &backlog, false);
+    tasks += s_add_needs (self, group, &backlog, FOREIGN);
     const group_t *row = row_group (self->core, slot);
     uint64_t running = row->counts [STINT_RUNNING];
     uint64_t wanted =

@@ -195,6 +195,20 @@ Test (core_pools, limits_rates_and_pauses_reduce_the_demand)
     }
 }
 
+Test (core_pools, a_task_that_no_worker_fits_gets_the_last_room_under_a_limit)
+{
+    uint32_t pool = s_pool ("far", 1, "gpu=2");
+    uint32_t small = s_worker ("small", 1, "gpu=1");
+    rig_set (s_rig, s_client, "bread", "goal", 3600000);
+    rig_set (s_rig, s_client, "bread", "max_running", 2);
+    s_push (3, "needs", "gpu=1");
+    s_pass (1);
+    rig_result (s_rig, small, 1, rig_given (s_rig, small, 1), 0, "loaf", 0);
+    cr_assert_eq (s_wanted (pool), 0);
+    s_push (1, "needs", "gpu=2");
+    cr_assert_eq (s_wanted (pool), 1);
+}
+
 Test (core_pools, an_order_counts_once_and_a_paused_batch_not_at_all)
 {
     uint32_t pool = s_pool ("far", 1, "");
