@@ -102,6 +102,17 @@ const [url, way, group] = process.argv.slice(2);
 const { serve } = await import(url);
 await serve(group, way === "module" ? new URL("./handler.mjs", import.meta.url) : handler,
     { name: "own", slots: 7, offers: "own", idle: "1h" });
+""",
+    "late.cjs": """
+//  From the first change of the slots on, the thread of the connection reads its messages late.
+const { prototype } = require("node:worker_threads").Worker;
+const { postMessage } = prototype;
+let isLate = false;
+prototype.postMessage = function (message, moved) {
+    isLate ||= Boolean(message.resize);
+    if (isLate) setTimeout(() => postMessage.call(this, message, moved), 500);
+    else postMessage.call(this, message, moved);
+};
 """}
 
 
@@ -266,6 +277,10 @@ class NodeFunction(InMain, scene.Scene):
 
 class NodeModule(LoadingAhead, scene.Scene):
     command = NODE, "worker.mjs", PACKAGE, "module"
+
+    def test_a_result_does_not_overtake_the_loss_of_its_slot(self):
+        self.command = NODE, "--require", "./late.cjs", *self.command[1:]
+        self.test_no_task_begins_while_the_next_process_loads()
 
 
 class C(InMain, scene.Scene):

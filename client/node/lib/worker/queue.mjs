@@ -88,6 +88,7 @@ export class Queue {
     #untold = false; //  Whether there are results since then
     #turned; //  When the next turn of the event loop was requested; undefined if none is
     #planned = false; //  Whether #fill will be called
+    #resized = false; //  Whether the number of slots has changed since the last result
     #leaving = false;
 
     constructor(settings, runner, log) {
@@ -137,6 +138,7 @@ export class Queue {
     resize(slots, trouble) {
         const unable = slots ? "" : String(toNote(trouble.replace(/\p{C}+/gu, " ")));
         this.#post({ resize: [slots, unable] });
+        this.#resized = true;
         this.#plan();
     }
 
@@ -249,8 +251,11 @@ export class Queue {
         if (!attempt.close(ENDED)) attempt.check();
         this.#running.delete(fence);
         this.#duration = addToMean(this.#duration, now - began);
-        //  A result in the shared memory would overtake the messages with its log
-        if (verdict !== DONE || attempt.hasLog || !this.#results.write(fence, body)) {
+        //  A result in the shared memory would overtake the messages with its log or with the loss
+        //  of its slot, which the broker would then fill
+        const mustFollow = attempt.hasLog || this.#resized || this.#leaving;
+        this.#resized = false;
+        if (verdict !== DONE || mustFollow || !this.#results.write(fence, body)) {
             const copy = new Uint8Array(body);
             this.#post({ ended: [fence, copy, verdict, delay] }, [copy.buffer]);
         } else if (now > this.#told + GATHER) this.#post({});
