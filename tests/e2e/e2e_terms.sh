@@ -154,6 +154,14 @@ refused 'an amount in needs and offers is a whole number' render --needs mem=4G 
 stint-worker render --offers 'gpu=1 gpu=2' --exec cat 2> "$home/talk" && fail 'gpu was taken twice'
 grep -q 'have each name once' "$home/talk" || fail "$(cat "$home/talk")"
 
+#  The advised worker fits the task, also while all workers are full
+start_worker train --exec 'until [ -e "$WRITTEN.trained" ]; do sleep 0.05; done'
+stint push -q train 1 > /dev/null
+soon 1 running train
+task=$(stint push -q train --needs gpu=1 2)
+says 'try: stint-worker train --offers .*gpu=1' stint explain "$task" || fail "$(stint explain "$task")"
+: > "$WRITTEN.trained"
+
 #  Limits of attempts and of time
 stint push -q once --attempts 1 x > /dev/null
 start_worker once --exec 'exit 1'

@@ -218,7 +218,8 @@ s_print_choice (stint_bytes_t gate)
 }
 
 //  Prints the command that helps against the first gate, and against each gate about a step
-//  of a task, because each of them holds up a branch.
+//  of a task, because each of them holds up a branch. If all workers are full, another one
+//  helps a task only if it offers what the task needs.
 
 static void
 s_print_advice (stint_bytes_t map, const char *group, bool task)
@@ -226,7 +227,10 @@ s_print_advice (stint_bytes_t map, const char *group, bool task)
     char advice [ALERT_TEXT_SIZE];
     bool first = true;
     stint_bytes_t gates = answer_elements (map, FIELD_GATES);
+    stint_bytes_t needs = answer_find (map, FIELD_GATES, FIELD_GATE, "needs");
     for (stint_bytes_t gate; answer_next (&gates, &gate); first = false) {
+        if (task && needs.size > 0 && answer_is (gate, FIELD_GATE, "full"))
+            gate = needs;
         if (answer_is (gate, FIELD_GATE, "begun"))
             s_print_choice (gate);
         else if ((first || (task && answer_value (gate, FIELD_STEP).size > 0))
