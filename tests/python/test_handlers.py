@@ -19,8 +19,9 @@ from scene import TIMEOUT
 END = """import multiprocessing, pathlib, sys
 child = multiprocessing.get_context(payload.decode()).Process(target=time.sleep, args=(600,))
 child.start()
+def command(pid): return pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().split(bytes(1))
 while (sys.version_info < (3, 10) and payload == b"spawn"
-       and b"spawn_main" not in pathlib.Path(f"/proc/{child.pid}/cmdline").read_bytes()):
+       and b"--multiprocessing-fork" not in command(child.pid)):
     time.sleep(0.01)
 child.terminate()
 child.join()
