@@ -84,13 +84,33 @@ class Handlers(scene.Scene):
                 "if payload == b'raise': raise ValueError\n"
                 "if payload == b'text': sys.exit('no licence')")
         for kind, options in ("thread", ""), ("isolated", "processes=True"), ("loop", ""):
-            #  From Python 3.14 on, asyncio does not resume a coroutine in a forked process
-            more = "\nif sys.version_info < (3, 14): await asyncio.sleep(0)" * (kind == "loop")
+            more = "\nawait asyncio.sleep(0)" * (kind == "loop")
             self.serve(f"{kind}-fork", fork + more, options)
             for way, code in {"exit": b"5", "raise": b"1", "text": b"1", "return": b"0"}.items():
                 with self.subTest(kind, way=way):
                     self.assertEqual(self.ends(f"{kind}-fork", way), code)
             self.assertEqual(self.ends(f"{kind}-fork", "next"), b"next")
+
+    def test_a_forked_process_does_not_run_the_event_loop_of_its_parent(self):
+        fork = ("loop, parent = asyncio.get_running_loop(), os.getpid()\n"
+                "loop.call_soon(lambda: os.getpid() == parent or os._exit(9))\n"
+                "future = loop.create_future()\n"
+                "if pid := os.fork(): return str(os.waitpid(pid, 0)[1] >> 8)\n"
+                "if payload == b'run': sys.exit(asyncio.run(asyncio.sleep(0.01, 7)))\n"
+                "await (future if payload == b'wait' else asyncio.sleep(0))")
+        for group, options in ("shared-loop", ""), ("own-loop", "processes=True"):
+            self.serve(group, fork, options)
+            with self.subTest(group):
+                self.assertEqual(self.ends(group, "wait"), b"1")
+                self.assertEqual(self.ends(group, "yield"), b"0")
+                self.assertEqual(self.ends(group, "run"), b"7")
+        self.assertIn("RuntimeError: a forked process cannot wait", (self.home / "log").read_text())
+
+    def test_the_traceback_of_a_coroutine_has_no_frame_of_the_worker(self):
+        self.serve("awaits", "await asyncio.to_thread(int, 'x')")
+        reason = self.ends("awaits").decode()
+        self.assertIn("in handler", reason)
+        self.assertNotIn("stint/_worker", reason)
 
     def test_ctrl_c_lets_the_processes_of_a_handler_finish(self):
         body = POOL.replace("abs, [-1, -2, -3]", "wait, [1, 2, 3]")

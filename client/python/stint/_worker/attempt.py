@@ -75,8 +75,8 @@ def failure(error: BaseException, payload: Payload) -> Outcome:
     """
     task = about(payload)
     trace = error.__traceback__
-    while trace and trace.tb_frame.f_globals is globals():  # without the call of the handler
-        trace = trace.tb_next
+    while trace and trace.tb_frame.f_globals.get("__name__") in (__name__, forks.__name__):
+        trace = trace.tb_next  # without the call of the handler
     error = payload._end or error
     step = payload._attempt.blame(error) if payload._attempt else ""
     if isinstance(error, Refused):
@@ -137,18 +137,18 @@ def _finish_steps(payload: Payload, error: Optional[BaseException]) -> None:
 
 async def supervise(result: Awaitable[Any], payload: Payload) -> Any:
     """Returns the result of a handler that is a coroutine, when its running steps have ended."""
-    payload._root, process, error = asyncio.current_task(), forks.pid, None
+    payload._root, error = asyncio.current_task(), None
     payload._marks = mark([], payload._root)  # the caller, which has the old ones, is no branch
     try:
-        return await result
+        return await forks.confine(result)
     except BaseException as raised:
         error = raised
         raise
     finally:
         _close(payload, error is not None)
-        while payload._steps and forks.pid == process:
+        while payload._steps:
             await asyncio.sleep(PAUSE)
-        if payload._attempt and forks.pid == process:
+        if payload._attempt:
             await payload._attempt.end(payload, error)
         error = None  # its traceback has this frame
 
@@ -186,9 +186,7 @@ async def call_async(handler: Handler, payload: Payload) -> Outcome:
     try:
         with hooks.attempting(payload):
             result: Any = handler(payload)
-            result = await supervise(result, payload)
-            forks.end_stray(process)
-            return success(result, payload)
+            return success(await supervise(result, payload), payload)
     except BaseException as error:
         if not payload._end and not isinstance(error, (Exception, SystemExit, Over)):
             raise

@@ -47,6 +47,10 @@ class _Call:
     def start(self) -> None:
         self.ends = self._work.call(self._rows)
 
+    async def finish(self) -> None:
+        """Awaits a function that is a coroutine."""
+        self.ends = await forks.confine(self.ends)
+
     @contextlib.contextmanager
     def hooked(self) -> Iterator[None]:
         """Surrounds the call, and keeps the exception that leaves the hooks."""
@@ -116,7 +120,7 @@ def call(handler: Handler, payload: Payload, run: Callable[[Any], Any]) -> Outco
     with one.hooked():
         one.start()
         if not isinstance(one.ends, list):
-            one.ends = run(one.ends)
+            run(one.finish())
     return one.conclude()
 
 
@@ -125,5 +129,5 @@ async def call_async(handler: Handler, payload: Payload) -> Outcome:
     one = _Call(handler, payload)
     with one.hooked():
         one.start()
-        one.ends = await one.ends
+        await one.finish()
     return one.conclude()

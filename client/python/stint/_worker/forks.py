@@ -15,8 +15,9 @@ import socket
 import sys
 import threading
 import traceback
+import types
 import weakref
-from typing import Any, Callable, Optional
+from typing import Any, Awaitable, Callable, Generator, Optional
 
 
 class _Mask(threading.local):
@@ -110,6 +111,41 @@ def end_stray(process: int, error: Optional[BaseException] = None) -> None:
         print(code, file=sys.stderr)
     flush()
     os._exit(code if isinstance(code, int) else int(code is not None))
+
+
+async def _finish(work: Awaitable[Any], process: int) -> Any:
+    try:
+        result = await work
+    except BaseException as error:
+        end_stray(process, error)
+        raise
+    end_stray(process)
+    return result
+
+
+@types.coroutine
+def confine(work: Awaitable[Any]) -> Generator[Any, None, Any]:
+    """Awaits a handler. A process that it forks never returns to the event loop.
+
+    Its copy of the loop would run the other handlers a second time, and the worker itself.
+    """
+    process = pid
+    coroutine = _finish(work, process)
+    errors: list[BaseException] = []  # one at most; a variable would form a cycle with this frame
+    while True:
+        try:
+            future = coroutine.throw(errors.pop()) if errors else coroutine.send(None)
+        except StopIteration as stop:
+            return stop.value
+        try:
+            if pid == process:
+                yield future
+            elif future is not None:
+                raise RuntimeError("a forked process cannot wait in the event loop of its parent:"
+                                   " use asyncio.run() there")
+        except BaseException as error:
+            errors.append(error.with_traceback(error.__traceback__ and error.__traceback__.tb_next))
+        del future
 
 
 @functools.lru_cache(maxsize=None)
