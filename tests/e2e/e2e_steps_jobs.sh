@@ -169,6 +169,12 @@ has err 'number the steps of a loop'
 #  The worker ends the program before the outer step, which is stopped, has relayed that error
 ends dead <<< 'stint step a -- sh -c "stint step b -- true; kill -STOP \$PPID; stint step b -- true"'
 has err 'step b: exit 64: stint: .*number the steps of a loop'
+ends dead <<< 'stint step a --at-most-once -- sh -c "kill -STOP \$PPID; stint step b --delay 1h"'
+has err 'step b: exit 64: stint: .*cannot wait inside'
+ends dead <<< 'stint step a -- sh -c "kill -STOP \$PPID; stint step b --at-most-once -- ls /absent"'
+has err 'step b: exit 65: stint: nobody knows'
+has err "stint retry $task --from b"
+has err 'caused by exit 2: ls: .*/absent'
 waiting 'pay, ' <<< 'stint step pay --attempts 2 --backoff 1h -- bash -c "did try; false"'
 effects try
 says 'step "pay" has failed 1 time' stint explain "$task" || fail 'the backoff is not explained'

@@ -34,7 +34,7 @@ void command_note_cause (const command_call_t *call);
 int command_fail (int code, const char *hint, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 
-//  Returns the last message of command_fail without its hint, or "". It is valid until the
+//  Returns the last message of command_fail with its hint, or "". It is valid until the
 //  next one.
 const char *command_last_error (void);
 

@@ -134,7 +134,10 @@ command_fail (int code, const char *hint, const char *format, ...)
     va_start (arguments, format);
     s_format (text, format, arguments);
     va_end (arguments);
-    memcpy (s_last, text, strlen (text) + 1);
+    size_t size = strlen (text);
+    memcpy (s_last, text, size + 1);
+    if (hint)
+        snprintf (s_last + size, sizeof s_last - size, "\n       %s", hint);
     if (s_json) {
         stint_json_t json = stint_json_begin (stderr);
         stint_json_text (&json, "error", text);

@@ -269,8 +269,11 @@ s_append (void *writer, stint_bytes_t bytes)
 static int
 s_on_failure (s_step_t *self, int code, const char *failure)
 {
-    if (self->branch.step.once)
-        return s_give_up (self, code);
+    if (self->branch.step.once) {
+        code = s_give_up (self, code);
+        task_program_blame_error (code, failure);
+        return code;
+    }
     if (self->options->attempts == 0 || code == STINT_EXIT_LATER
         || task_program_is_stopped ())
         return s_fail (self, code, failure, false);

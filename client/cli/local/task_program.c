@@ -19,6 +19,7 @@
 #include "common/os/stint_exit.h"
 #include "common/os/stint_step_pipe.h"
 #include "common/os/stint_write.h"
+#include "common/text/stint_text.h"
 
 #define LOOK_MS 20          //  Interval of looks at the running steps
 #define WORKER_MS 1000      //  Longest wait for stint-worker
@@ -174,14 +175,16 @@ s_has_failed (pid_t step, void *argument)
 //  Standard error of an inner step passes through the outer step, which the worker may kill
 //  before that. So the inner step reports its error message itself.
 
-static void
-s_blame_error (int code)
+void
+task_program_blame_error (int code, const char *cause)
 {
     char failure [STINT_STEP_TEXT_MAX + 1];
-    if (!s_blamed.inner || s_blamed.always || *s_blamed.text || !*command_last_error ())
+    if (!s_blamed.inner || *s_blamed.text || !*command_last_error ())
         return;
-    snprintf (failure, sizeof failure, "exit %d: stint: %s", code, command_last_error ());
-    task_program_blame (s_blamed.step, failure, false);
+    snprintf (failure, sizeof failure, "exit %d: stint: %s%s%s", code,
+              command_last_error (), *cause ? "\ncaused by " : "", cause);
+    failure [stint_text_head (stint_bytes_of (failure), STINT_STEP_TEXT_MAX).size] = '\0';
+    task_program_blame (s_blamed.step, failure, s_blamed.always);
 }
 
 //  The worker knows the process group of the program. This process may be in another one,
@@ -192,7 +195,7 @@ void
 task_program_end (int code, bool at_once)
 {
     signal (SIGPIPE, SIG_IGN);
-    s_blame_error (code);
+    task_program_blame_error (code, "");
     bool late = !s_blamed.always && task_jobs_returned ();
     if (!at_once && task_marks_open ()) {
         task_marks_set (MARK_ENDS, late ? ENDS_LATE : ENDS_FAILED);

@@ -47,6 +47,10 @@ void task_program_count (bool counts);
 //  process of the program has ended.
 void task_program_blame (const char *step, const char *failure, bool always);
 
+//  Makes the last error message the failure of an inner step that has none yet. `cause` is
+//  the failure of its command, or "".
+void task_program_blame_error (int code, const char *cause);
+
 //  Exits with a failure that the program can catch. The worker names the step if the
 //  program then ends with the same code.
 void task_program_throw (int code) __attribute__ ((noreturn));
