@@ -186,7 +186,9 @@ async def call_async(handler: Handler, payload: Payload) -> Outcome:
     try:
         with hooks.attempting(payload):
             result: Any = handler(payload)
-            return success(await supervise(result, payload), payload)
+            result = await supervise(result, payload)
+            forks.end_stray(process)
+            return success(result, payload)
     except BaseException as error:
         if not payload._end and not isinstance(error, (Exception, SystemExit, Over)):
             raise
