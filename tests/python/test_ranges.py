@@ -5,11 +5,13 @@ import pickle
 import signal
 import tracemalloc
 import unittest
+from unittest import mock
 
 import scene
 import stint
 import stint.hooks
 from scene import TIMEOUT
+from stint import _session, _wire
 
 
 def keys(names):
@@ -169,6 +171,24 @@ class Scans(scene.Scene):
         self.assertEqual(self.client.batch.show("renewed/b")["last_task"], 0)
         self.client.batch.set("renewed/b", anew=True)
         self.assertFalse(self.client.batch.show("renewed/b")["sealed"])
+
+    def test_a_batch_may_be_replaced_after_each_query(self):
+        ask = _session.Session.ask
+
+        async def ask_and_replace(session, command, **fields):
+            answer = await ask(session, command, **fields)
+            if fields.get("o") == "batches":
+                await ask(session, _wire.BATCH, g="replaced", n="often", o="seal")
+                await ask(session, _wire.GROUP, g="replaced", o="remove")
+                await ask(session, _wire.BATCH, g="replaced", n="often")
+            return answer
+
+        self.client.batch.set("replaced/often")
+        with mock.patch.object(_session.Session, "ask", ask_and_replace):
+            first, second = (self.client.batch.show("often")["batch"] for _ in range(2))
+            self.assertNotEqual(first, second)
+            with self.assertRaisesRegex(stint.Refused, "no such batch"):
+                self.client.cancel(batch="often")
 
 
 if __name__ == "__main__":

@@ -113,7 +113,7 @@ class Batches(BlockingPart):
         >>> monday["labels"]
         'for bob'
         """
-        return self._run(_requests.show_batch, name)
+        return self._run(_tasks.show_batch, name)
 
     def set(
             self, name: str, *, max_failures: Optional[int] = None, labels: Optional[str] = None,

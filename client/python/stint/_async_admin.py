@@ -114,7 +114,7 @@ class AsyncBatches(AwaitingPart):
         >>> monday["labels"]
         'for bob'
         """
-        return await self._run(_requests.show_batch, name)
+        return await self._run(_tasks.show_batch, name)
 
     async def set(
             self, name: str, *, max_failures: Optional[int] = None, labels: Optional[str] = None,

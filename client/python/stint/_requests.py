@@ -58,13 +58,6 @@ async def drain_worker(session: Session, name: str) -> int:
     return int(answer.get("c", 0))
 
 
-async def show_batch(session: Session, name: str) -> dict[str, Any]:
-    """Returns the counts and the settings of a batch."""
-    number = await _tasks.find_batch(session, name)
-    found: dict[str, Any] = (await _tasks.query(session, "batches", b=number))["batches"][0]
-    return found
-
-
 async def batch_results(session: Session, name: str) -> list[Result]:
     """Returns the results of the tasks of a batch that have ended."""
     return await _tasks.results(session, await _tasks.find_batch(session, name))
@@ -73,7 +66,7 @@ async def batch_results(session: Session, name: str) -> list[Result]:
 async def change_batch(session: Session, name: str, what: str, values: dict[str, Any]) -> None:
     """Creates a batch or changes it; its name is GROUP/NAME, or NAME if it exists."""
     if "/" not in name:
-        name = (await show_batch(session, name))["group"] + "/" + name
+        name = (await _tasks.show_batch(session, name))["group"] + "/" + name
     group, name = name.split("/", 1)
     fields = {"o": what} if what else {}
     await session.ask(wire.BATCH, g=check_name(group), n=check_name(name, "batch"), f=values,
@@ -83,7 +76,7 @@ async def change_batch(session: Session, name: str, what: str, values: dict[str,
 async def wait_batch(session: Session, name: str) -> dict[str, Any]:
     """Returns when a batch is complete. Its counts are only known by asking again."""
     pause = 0.02
-    while not (found := await show_batch(session, name))["complete"]:
+    while not (found := await _tasks.show_batch(session, name))["complete"]:
         await session.sleep(pause)
         pause = min(1.5 * pause, 1)
     return found

@@ -50,16 +50,21 @@ class Kept:
 
 
 async def find_batch(session: Session, name: str, group: Optional[str] = None) -> int:
-    """Returns the number of the batch with this name, which is GROUP/NAME or only NAME."""
+    """Returns the number of the batch with this name."""
+    return int((await show_batch(session, name, group))["batch"])
+
+
+async def show_batch(session: Session, name: str, group: Optional[str] = None) -> dict[str, Any]:
+    """Returns the counts and the settings of a batch; its name is GROUP/NAME or only NAME."""
     if "/" in name:
         group, name = name.split("/", 1)
     fields: dict[str, Any] = {"n": check_name(name, "batch")}
     if group:
         fields["g"] = check_name(group)
     answer, _ = await session.ask(wire.QUERY, o="batches", **fields)
-    found = [row for row in answer["f"]["batches"] if row["name"] == name]
+    found: list[dict[str, Any]] = [row for row in answer["f"]["batches"] if row["name"] == name]
     if len(found) == 1:
-        return int(found[0]["batch"])
+        return found[0]
     if found:
         groups = ", ".join(row["group"] for row in found)
         raise Refused(f"several groups have a batch {name}: name one as GROUP/{name},"
@@ -216,11 +221,8 @@ async def change(session: Session, command: int, tasks: tuple[Task, ...],
     if tasks:
         return count
     if batch:
-        fields["b"] = await find_batch(session, batch, group)
-        group = group or batch.split("/")[0] if "/" in batch else group
-        if not group:
-            answer, _ = await session.ask(wire.QUERY, o="batches", b=fields["b"])
-            group = answer["f"]["batches"][0]["group"]
+        found = await show_batch(session, batch, group)
+        fields["b"], group = found["batch"], group or found["group"]
     return await select(session, command, g=check_name(str(group)), **selected, **fields)
 
 
