@@ -70,6 +70,15 @@ scenario("a batch is pushed, sealed, repaired and read as one", async () => {
     await stop(worker);
 });
 
+scenario("a wait for a batch that was replaced says so", async () => {
+    const batch = await client.batch("removed", "b");
+    const refusal = { code: "unknown", message: "batch removed/b was removed or replaced" };
+    await batch.seal();
+    await client.group("removed").remove();
+    await client.batch("removed", "b");
+    await assert.rejects(batch.wait(), refusal);
+});
+
 scenario("large results of a batch all arrive", async () => {
     const worker = startNode(`await serve("fill", (size) => "x".repeat(Number(String(size))));`);
     const sizes = [1, 600_000, 2, 600_001];

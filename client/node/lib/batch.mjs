@@ -1,7 +1,8 @@
 //  batch: many tasks of a group as one
 //  SPDX-License-Identifier: MPL-2.0
 
-import { TimedOut } from "./errors.mjs";
+import { Cause } from "./causes.mjs";
+import { Refused, TimedOut } from "./errors.mjs";
 import { unpackResult } from "./map.mjs";
 import { BATCH as BATCH_OPTIONS } from "./options.mjs";
 import { BATCH, QUERY } from "./protocol.mjs";
@@ -75,7 +76,7 @@ export class Batch {
     async wait(options = {}) {
         const rest = within(readLimit(options));
         let batch = await this.show(rest);
-        while (!batch.complete && !batch.aborted) {
+        while (batch && !batch.complete && !batch.aborted) {
             const late = () => new TimedOut(`batch ${this.name} is not complete: ` +
                 `${batch.done} of ${batch.pushed} tasks are done`, { sent: true });
             if (rest.timeout === 0) throw late();
@@ -85,6 +86,9 @@ export class Batch {
                 throw isLast && error instanceof TimedOut ? late() : error;
             });
         }
+        if (!batch)
+            throw new Refused(`batch ${this.group}/${this.name} was removed or replaced`,
+                { code: "unknown", causeCode: Cause.NO_BATCH });
         return batch;
     }
 
