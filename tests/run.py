@@ -23,6 +23,7 @@ import functools
 import os
 import re
 import signal
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -117,6 +118,15 @@ def reset_signals() -> None:
         signal.signal(number, signal.SIG_DFL)
 
 
+def move_certificates_to_npm(environment: dict[str, str], cafile: Path) -> None:
+    """Gives NODE_EXTRA_CA_CERTS to npm alone, because it triples the start-up time of node."""
+    if extra := environment.pop("NODE_EXTRA_CA_CERTS", ""):
+        #  A cafile replaces the default certificates, so it must contain these too
+        paths = {ssl.get_default_verify_paths().cafile or extra, extra}
+        cafile.write_bytes(b"\n".join(Path(p).read_bytes() for p in paths if os.path.isfile(p)))
+        environment.setdefault("npm_config_cafile", str(cafile))
+
+
 def excerpt(lines: list[str]) -> list[str]:
     """Returns the lines around the first failed check of a log, or its last lines."""
     for at, line in enumerate(lines):
@@ -165,6 +175,8 @@ class Run:
                 values[name] = value
             elif self.test.tier == "platforms" and INHERITED_FOR_PLATFORMS.fullmatch(name):
                 values[name] = value
+        if self.test.tier != "platforms":  # that tier also uses other package managers
+            move_certificates_to_npm(values, self.folder / "certificates.pem")
         if self.test.tier == "sanitize":
             values["SANITIZE_FLAGS"] = "-fsanitize=address,undefined"
         elif values.get("DELAYS"):  # ASan must be the first library that a program loads
