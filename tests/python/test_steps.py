@@ -210,7 +210,10 @@ class Steps(scene.Scene):
                 self.assertEqual(self.client.wait(other, timeout=TIMEOUT), b"done")
                 for _ in range(2):
                     self.client.send(task, "answer", "yes", unique="u")
-                self.assertEqual(self.client.wait(task, timeout=TIMEOUT), b"late yes")
+                self.assertEqual(self.client.wait(task, keep=True, timeout=TIMEOUT), b"late yes")
+                self.client.send(task, "answer", "yes", unique="u")
+                with self.assertRaisesRegex(stint.Refused, "has ended"):
+                    self.client.send(task, "answer", "yes", unique="new")
                 self.assertEqual(self.ran(group), ["a", "b"])
 
     def test_a_task_waits_until_a_time_of_the_week(self):

@@ -387,6 +387,31 @@ s_judge_sleep (flow_t *self, const task_t *task)
 }
 
 static void
+s_send (flow_t *self, uint32_t post)
+{
+    s_digits_t word = s_digits (self->posts [post].word), value = s_digits (post);
+    flow_ask (self, "send", word.text);
+    flow_text ("unique", value.text);
+    flow_send (self, value.text);
+}
+
+//  Repeats the messages that the task has read, like senders that have missed the answer.
+
+static void
+s_repeat_messages (flow_t *self)
+{
+    for (uint32_t post = 0; post < self->post_count; post++) {
+        if (!self->posts [post].taken)
+            continue;
+        s_send (self, post);
+        sim_check (self->sim,
+                   self->reply.command == STP_ACCEPTED
+                       && self->reply.state == EFFECTS_FOUND,
+                   "S3", "the ended task does not recognize message %u", post);
+    }
+}
+
+static void
 s_disturb (flow_t *self)
 {
     int64_t now = self->sim->broker.now;
@@ -394,11 +419,8 @@ s_disturb (flow_t *self)
         flow_post_t post = {
             .at = now,
             .word = (uint32_t) sim_random (&self->chance, (uint64_t) FLOW_WORDS)};
-        s_digits_t word = s_digits (post.word), value = s_digits (self->post_count);
         self->posts [self->post_count++] = post;
-        flow_ask (self, "send", word.text);
-        flow_text ("unique", value.text);
-        flow_send (self, value.text);
+        s_send (self, self->post_count - 1);
     }
     for (uint32_t index = 0; index < FLOW_STEPS; index++) {
         flow_step_t *step = &self->steps [index];
@@ -425,6 +447,7 @@ s_live (flow_t *self)
             s_run_program (self);
     }
     sim_check (self->sim, s_has_returned (), "S1", "the task has ended before its program");
+    s_repeat_messages (self);
     flow_stop ();
 }
 

@@ -136,8 +136,8 @@ s_store (core_t *core, int64_t now, const step_ask_t *ask, record_step_t *record
     effects_accept (out);
 }
 
-//  A sender that creates tasks answers a refusal with a new task. So an ended task must
-//  still recognize its repeated message.
+//  A message may end its task before the sender has the acknowledgement. So an ended task
+//  must still recognize a repeated message.
 
 void
 ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
@@ -164,7 +164,7 @@ ask_send (core_t *core, int64_t now, step_ask_t *ask, effects_t *out)
     record.creates = creates;
     bool ended = task->state == STINT_DONE || task->state == STINT_CANCELLED;
     const char *fault = s_refusal (core, ask);
-    if ((!ended || creates) && s_is_repeated (core, out->asker, task, &record, &scoped))
+    if (s_is_repeated (core, out->asker, task, &record, &scoped))
         effects_accept (out)->state = EFFECTS_FOUND;
     else if (ended)
         s_refuse_ended (core, task, out);

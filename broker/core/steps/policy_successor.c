@@ -186,9 +186,9 @@ s_list_keys (successor_t *self)
     s_add_keys (self, self->passed, self->passed_count);
     s_add_keys (self, taken, count);
     size_t own = self->keys.size;
-    if (self->id)
-        stint_write_raw (&self->keys, successor_inherited (self->core, self->task));
-    self->received = (stint_bytes_t){self->keys.data, own};
+    stint_write_raw (&self->keys, successor_inherited (self->core, self->task));
+    //  The key names the last task of a chain, which must answer for its predecessors
+    self->received = (stint_bytes_t){self->keys.data, self->id ? own : self->keys.size};
 }
 
 //  Returns the list that the successor inherits. It has the passed messages themselves.
@@ -299,7 +299,7 @@ successor_plan (successor_t *self, core_t *core, uint32_t slot, size_t result_by
         self->passed_count = 0;
     self->unread -= self->passed_count;
     const char *lack = self->id ? s_lack (self, result_bytes) : NULL;
-    if (!lack && (keyed || self->id) && !disk_is_stalled (core))
+    if (!lack && !disk_is_stalled (core))
         s_list_keys (self);
     return lack;
 }

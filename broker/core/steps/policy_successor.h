@@ -33,7 +33,7 @@ typedef struct {
     const task_t *task;      //  The task
     uint64_t id;             //  Number of its successor; 0: it has none
     uint32_t unread;         //  Messages that neither of them gets
-    stint_bytes_t received;  //  List of the messages that it has read or passes on
+    stint_bytes_t received;  //  List of the messages that it recognizes after its end
 
     //  Private
     core_t *core;           //  The core

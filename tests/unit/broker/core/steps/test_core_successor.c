@@ -167,6 +167,21 @@ Test (core_successor, a_successor_has_the_options_of_its_task_and_the_payload_of
     cr_expect_eq (s_unread (), 0);
 }
 
+Test (core_successor, the_last_task_recognizes_messages_of_predecessors_after_its_end)
+{
+    s_start (NULL, "priority", 8);
+    SAY ("send", "go", "one", "unique", "first");
+    step_scene_accepted (&s_it);
+    s_receive ("one");
+    s_continue ("dough");
+    s_succeed ();
+    s_take (2);
+    s_succeed ();
+    SAY ("send", "go", "one", "unique", "first");
+    step_scene_accepted (&s_it);
+    cr_expect_eq (s_it.rig->last.reply.state, EFFECTS_FOUND);
+}
+
 Test (core_successor, a_full_group_takes_a_successor)
 {
     s_start (NULL, "priority", 8);

@@ -230,3 +230,22 @@ Test (step_import, failures_and_backoffs_move_and_a_renamed_wait_takes_no_messag
     SAY ("watch", "new", NULL, "message", "go", .task = 2);
     step_scene_told (&s_it, STINT_DONE, "yes");
 }
+
+Test (recap, a_done_task_acknowledges_only_the_messages_that_it_has_read)
+{
+    step_scene_message (&s_it, "go", "yes", "read");
+    step_scene_message (&s_it, "stop", "no", "unread");
+    rig_deaf (s_it.rig);
+    SAY ("watch", "boss", NULL, "message", "go");
+    step_scene_told (&s_it, STINT_DONE, "yes");
+    s_succeed ();
+    step_scene_crash (&s_it);
+
+    step_scene_message (&s_it, "go", "yes", "read");
+    step_scene_accepted (&s_it);
+    cr_assert_eq (s_it.rig->last.reply.state, EFFECTS_FOUND);
+    step_scene_message (&s_it, "stop", "no", "unread");
+    step_scene_refused (&s_it, "ended");
+    step_scene_message (&s_it, "go", "yes", "new");
+    step_scene_refused (&s_it, "ended");
+}
