@@ -136,8 +136,9 @@ s_is_over (const sim_t *self, const task_t *task, const s_program_t *program,
 }
 
 //  A worker that reconnects names the program again. After a restart, this counts only
-//  while the broker waits for its workers (PROTOCOL.md, "Restart of the broker"), and with
-//  a key only while it may serve the group (PROTOCOL.md, "Changed rights").
+//  while the broker waits for its workers (PROTOCOL.md, "Restart of the broker") and has
+//  room for the attempt, and with a key only while it may serve the group (PROTOCOL.md,
+//  "Changed rights").
 
 static void
 s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
@@ -145,7 +146,10 @@ s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
 {
     const task_t *task = sim_task (self, program->tasks [0]);
     const reply_t *reply = sim_answer (self, message);
-    bool counts = program->unknown ? self->broker.core->awaiting : s_runs (self, program);
+    const core_t *core = self->broker.core;
+    bool fits = revoked_attempts_find (&core->revoked.attempts, program->fence)
+                || !s_was_full (self, program->fence);
+    bool counts = program->unknown ? core->awaiting && fits : s_runs (self, program);
     if (program->session == session && message->sequence == 0)
         program->number = 0;
     if (counts && s_names (message, program) && reply && reply->command == STP_ACCEPTED
