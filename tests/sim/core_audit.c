@@ -307,7 +307,7 @@ s_audit_waiter (const core_t *core, uint32_t slot, uint32_t *edges)
     const task_t *task = &core->tasks.tasks.pool [tasks_find (&core->tasks, waiter->id)];
     AUDIT (depends_find (depends, waiter->id) == slot);
     AUDIT (task->id == waiter->id && task->waits && task->state != STINT_DONE);
-    uint32_t waiting = 0;
+    uint32_t waiting = 0, links = 0;
     for (uint32_t edge = waiter->first; edge; edge = depends->edges.pool [edge].next) {
         const edge_t *at = &depends->edges.pool [edge];
         const source_t *source = &depends->sources.pool [at->source];
@@ -319,9 +319,11 @@ s_audit_waiter (const core_t *core, uint32_t slot, uint32_t *edges)
         AUDIT (blamed || at->met != edge_list_linked (depends->edges.pool, edge));
         AUDIT (at->met || !s_is_over (core, source->key));
         waiting += !at->met;
+        links += blamed && edge_list_linked (depends->edges.pool, edge);
         ++*edges;
     }
     AUDIT (waiting == waiter->waiting);
+    AUDIT (links == (task_ended (task->state) && waiter->broken));
     if (task_ended (task->state))
         AUDIT (waiting == 0 && !waiter_list_linked (depends->waiters.pool, slot));
     else

@@ -101,7 +101,7 @@ s_depends (const depends_t *self)
             uint64_t key = self->sources.pool [at->source].key;
             digest += stint_index_mix (part ^ stint_index_mix (key << 1 | at->met));
         }
-        digest += part;
+        digest += part + row->skipped;
     }
     return digest;
 }

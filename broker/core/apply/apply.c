@@ -473,6 +473,9 @@ s_on_dropped (core_t *core, const record_dropped_t *record)
 static const char *
 s_on_retried (core_t *core, const record_retried_t *record)
 {
+    depends_retried (&core->depends, after_key (record->id, false));
+    if (record->batch)
+        depends_retried (&core->depends, after_key (record->batch, true));
     uint32_t slot = tasks_find (&core->tasks, record->id);
     if (record->group <= core->groups.groups.used && row_group (core, record->group)->used)
         row_group (core, record->group)->reactivated++;
@@ -724,6 +727,13 @@ s_on_kept_task (core_t *core, const record_kept_task_t *record)
 }
 
 static const char *
+s_on_skipped (core_t *core, const record_skipped_t *record)
+{
+    depends_skip (&core->depends, record->id);
+    return NULL;
+}
+
+static const char *
 s_on_closed (core_t *core, const record_closed_t *record)
 {
     if (record->next_id > core->next_id)
@@ -743,6 +753,7 @@ apply_record (core_t *core, const record_t *record)
         APPLY_CASE (RESUMED, s_on_resumed);
         APPLY_CASE (RETURNED, s_on_returned);
         APPLY_CASE (CANCELLED, s_on_cancelled);
+        APPLY_CASE (SKIPPED, s_on_skipped);
         APPLY_CASE (COLLECTED, s_on_collected);
         APPLY_CASE (DROPPED, s_on_dropped);
         APPLY_CASE (KEPT_TASK, s_on_kept_task);

@@ -22,7 +22,8 @@
     VERSION (51,     288,   16,     4,    23,      "")                                     \
     VERSION (52,     297,   16,     4,    24,      "")                                     \
     VERSION (53,     302,   16,     4,    25,      "")                                     \
-    VERSION (54,     303,   16,     4,    25,      "0.3.0")
+    VERSION (54,     303,   16,     4,    25,      "")                                     \
+    VERSION (55,     304,   16,     4,    25,      "0.3.0")
 // clang-format on
 
 //  Up to this version, an older broker skips the fields, options and settings that it does
@@ -452,7 +453,10 @@
         FIELD (fence, NUMBER, ALWAYS, "Fence of the attempt")                              \
         FIELD (at, TIME, ALWAYS, "When the attempt began")                                 \
         FIELD (lost, NUMBER, ALWAYS, "Other attempts that were lost with their worker")    \
-        FIELD (blame, NUMBER, ALWAYS, "Suspicion that the task kills workers"))
+        FIELD (blame, NUMBER, ALWAYS, "Suspicion that the task kills workers"))            \
+    KIND (SKIPPED, 55, skipped, WRAP,                                                      \
+          "A cancelled task could not be retried with its dependency",                     \
+        FIELD (id, ID, SUBJECT, "The task"))
 
 //  ROW (encoding, type of the member, stored form).
 

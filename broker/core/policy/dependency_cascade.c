@@ -3,6 +3,7 @@
 
 #include "broker/core/policy/dependency_cascade.h"
 
+#include "broker/core/apply/apply.h"
 #include "broker/core/apply/apply_place.h"
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
@@ -46,8 +47,11 @@ s_follow (core_t *core, int64_t now)
     const task_t *task = row_task (core, slot);
     if (task->payload.block == 0 || !unique_key_may_retry (core, now, task)
         || clean_up_above (core, task) || need_limits_check_retry (core, now, task).cause
-        || !quota_lets_follow (core, task))
+        || !quota_lets_follow (core, task)) {
+        //  Without a record, a recovery would take this for an interrupted retry
+        apply_now (core, &RECORD (SKIPPED, .id = task->id).head);
         return 0;
+    }
     return s_retry (core, now, slot) ? slot : 0;
 }
 

@@ -138,6 +138,8 @@ s_keep_task (s_keeper_t *self, uint64_t id)
     if (meta > 0 || payload + record.result.size > journal_whole (core->journal))
         apply_task_body (core, id, &record.payload, metadata);
     apply_now (core, &record.head);
+    if (core->depends.waiters.pool [waiter].skipped)
+        apply_now (core, &RECORD (SKIPPED, .id = id).head);
     if (task->timed && task->state != STINT_DONE) {
         record_lease_t lease;
         leases_describe (&core->leases, task, &lease);

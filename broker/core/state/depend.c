@@ -125,14 +125,26 @@ depends_open (depends_t *self, uint64_t id, const after_t *after)
     return slot;
 }
 
+//  Removes an edge from the list of its source that it is in, if any.
+
+static void
+s_unlist_edge (depends_t *self, uint32_t slot)
+{
+    const edge_t *edge = &self->edges.pool [slot];
+    source_t *source = &self->sources.pool [edge->source];
+    if (edge_list_linked (self->edges.pool, slot))
+        edge_list_remove (!edge->met                                  ? &source->waiting
+                          : self->waiters.pool [edge->waiter].skipped ? &source->skipped
+                                                                      : &source->cancelled,
+                          self->edges.pool, slot);
+}
+
 static void
 s_drop_edge (depends_t *self, uint32_t slot)
 {
     uint32_t source = self->edges.pool [slot].source;
     source_t *row = &self->sources.pool [source];
-    if (edge_list_linked (self->edges.pool, slot))
-        edge_list_remove (self->edges.pool [slot].met ? &row->cancelled : &row->waiting,
-                          self->edges.pool, slot);
+    s_unlist_edge (self, slot);
     row->edges--;
     if (row->edges == 0) {
         source_pool_remove (&self->sources, source);
@@ -209,6 +221,33 @@ depends_revive (depends_t *self, uint64_t key)
     for (uint32_t edge = cancelled->head; edge; edge = cancelled->head) {
         edge_list_remove (cancelled, edges, edge);
         waiter_list_append (&self->revived, self->waiters.pool, edges [edge].waiter);
+    }
+}
+
+void
+depends_skip (depends_t *self, uint64_t id)
+{
+    waiter_t *row = &self->waiters.pool [depends_find (self, id)];
+    edge_t *edges = self->edges.pool;
+    uint32_t edge = row->rests && !row->skipped ? row->first : 0;
+    while (edge && self->sources.pool [edges [edge].source].key != row->broken)
+        edge = edges [edge].next;
+    if (!edge)
+        return;
+    s_unlist_edge (self, edge);
+    row->skipped = true;
+    edge_list_append (&self->sources.pool [edges [edge].source].skipped, edges, edge);
+}
+
+void
+depends_retried (depends_t *self, uint64_t key)
+{
+    source_t *source = &self->sources.pool [depends_source (self, key)];
+    edge_t *edges = self->edges.pool;
+    for (uint32_t edge = source->skipped.head; edge; edge = source->skipped.head) {
+        s_unlist_edge (self, edge);
+        self->waiters.pool [edges [edge].waiter].skipped = false;
+        edge_list_append (&source->cancelled, edges, edge);
     }
 }
 

@@ -28,13 +28,14 @@ typedef struct {
     uint32_t source;    //  Slot of the source
     uint32_t next;      //  The waiter's next edge
     bool met;           //  The source has ended
-    stint_node_t node;  //  Link in a list of the source: `waiting` or `cancelled`
+    stint_node_t node;  //  Link in one of the lists of the source
 } edge_t;
 
 typedef struct {
     uint64_t key;            //  Key of the task or batch; 0 when the slot is free
     stint_list_t waiting;    //  Edges whose source has not ended
     stint_list_t cancelled;  //  Edges of tasks that were cancelled because of the source
+    stint_list_t skipped;    //  The same, if the source's last retry has skipped them
     uint32_t edges;          //  Number of edges
 } source_t;
 
@@ -52,6 +53,7 @@ typedef struct {
     stint_node_t node;  //  Link in the list of doomed, freed, held or revived waiters
     bool rests;         //  The task has ended without success
     bool held;          //  It is in the list of held waiters
+    bool skipped;       //  Its edge to `broken` is in the source's list `skipped`
 } waiter_t;
 
 STINT_LIST_DEFINE (edge_list, edge_t, node);
@@ -100,6 +102,11 @@ void depends_blame (depends_t *self, uint32_t waiter, stint_bytes_t reason);
 
 //  Puts the tasks that were cancelled because of a source on the list of tasks to retry.
 void depends_revive (depends_t *self, uint64_t key);
+
+//  depends_skip hides a cancelled task from depends_revive, until depends_retried is called
+//  for the source because of which it was cancelled.
+void depends_skip (depends_t *self, uint64_t id);
+void depends_retried (depends_t *self, uint64_t key);
 
 //  Removes a task that begins from the list of tasks whose dependencies have ended.
 void depends_start (depends_t *self, uint32_t waiter);

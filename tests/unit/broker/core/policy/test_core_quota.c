@@ -262,6 +262,57 @@ Test (core_quota, dependents_follow_a_retry_up_to_twice_the_quota)
     cr_assert_eq (s_bytes (), 10 + 5 * 1500);
 }
 
+//  Retries task 2, whose last dependent, task 8, finds no room. Then makes room for it.
+
+static void
+s_skip_a_dependent (void)
+{
+    EXPECT (s_push ("cheese", 10), "ACCEPTED");
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    for (int count = 0; count < 6; count++)
+        s_push_after (2);
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+    EXPECT (s_change (STP_CANCEL, 3), "ACCEPTED");
+    cr_assert_eq (rig_task (s_scene.rig, 8)->state, STINT_CANCELLED);
+}
+
+//  Writes to the journal until all its present blocks are copied forward and trimmed.
+
+static void
+s_compact (void)
+{
+    rig_t *rig = s_scene.rig;
+    uint32_t client = rig_open (rig);
+    uint64_t block = rig->sealed;
+    rig->slack = 0;
+    journal_set_slack (core_journal (rig->core), 0);
+    for (uint64_t count = 0; count < 2000 && rig->trimmed < block; count++)
+        rig_set (rig, client, "bread", "backoff", count + 1);
+    cr_assert_geq (rig->trimmed, block);
+}
+
+Test (core_quota, a_restart_does_not_retry_a_dependent_that_found_no_room)
+{
+    rig_t *rig = s_scene.rig;
+    s_skip_a_dependent ();
+    for (int count = 0; count < 2; count++) {
+        rig_seal (rig);
+        rig_crash (rig, rig->sealed);
+        s_connect ();
+        cr_assert_eq (rig_task (rig, 8)->state, STINT_CANCELLED);
+        s_compact ();
+    }
+    EXPECT (s_change (STP_DROP, 8), "ACCEPTED");
+}
+
+Test (core_quota, the_next_retry_brings_back_a_dependent_that_found_no_room)
+{
+    s_skip_a_dependent ();
+    EXPECT (s_change (STP_CANCEL, 2), "ACCEPTED");
+    EXPECT (s_change (STP_RETRY, 2), "ACCEPTED");
+    cr_assert_eq (rig_task (s_scene.rig, 8)->state, STINT_BLOCKED);
+}
+
 static const char *
 s_schedule_as (const char *name, size_t size)
 {
