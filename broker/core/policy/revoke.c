@@ -30,6 +30,21 @@ s_count (revoked_t *self, uint64_t key)
     return key;
 }
 
+//  Returns the slot of the task that waits for the program of a child, or 0. A user may
+//  have given or deleted the child's step before the broker learns of the program. The
+//  parent then still waits if it has failed, or was retried without the child.
+
+static uint32_t
+s_parent (const core_t *core, const task_t *child)
+{
+    uint64_t id = row_batch (core, child->batch)->parent;
+    uint32_t slot = id ? tasks_find (&core->tasks, id) : 0;
+    const task_t *parent = row_task (core, slot);
+    bool retried = task_ended (child->state) && parent->at > child->at;
+    bool failed = task_ended (parent->state) && parent->state != STINT_DONE;
+    return failed || retried ? slot : children_parent (core, child->batch);
+}
+
 static uint32_t
 s_add (core_t *core, int64_t now, uint32_t task, uint64_t fence)
 {
@@ -42,7 +57,7 @@ s_add (core_t *core, int64_t now, uint32_t task, uint64_t fence)
         *keys++ = s_count (self, after_key (row->id, false));
         if (row->batch)
             *keys++ = s_count (self, after_key (row_batch (core, row->batch)->id, true));
-        task = children_parent (core, row->batch);
+        task = s_parent (core, row);
     }
     return slot;
 }

@@ -1,6 +1,7 @@
 //  test_core_children: steps whose work is done by other tasks, which never block them
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/policy/revoke.h"
 #include "tests/support/step_scene.h"
 
 #include <criterion/criterion.h>
@@ -125,6 +126,50 @@ s_change_parent (stp_command_t command)
     rig_pass (s_it.rig, 1);
     rig_ask (s_it.rig, s_it.client, command, "i", 1, 0, 0);
     step_scene_accepted (&s_it);
+}
+
+//  Gives the result of the step while the program of its child runs, and restarts the
+//  broker. Returns true if the parent waits for that program when its worker is back.
+
+static bool
+s_waits_after_give (bool cancels, bool retries)
+{
+    rig_t *rig = s_it.rig;
+    s_wait_for_child ();
+    uint32_t baker = rig_open (rig);
+    rig_ready (rig, baker, 8, "cake", 1);
+    stint_item_t attempt = {.id = 2, .fence = rig_given (rig, baker, 2)};
+    if (cancels)
+        s_change_parent (STP_CANCEL);
+    step_scene_say (&s_it,
+                    (step_scene_ask_t){.what = "give", .name = "pages", .value = "7"});
+    step_scene_accepted (&s_it);
+    if (retries)
+        s_change_parent (STP_RETRY);
+    rig_crash (rig, rig->durable);
+    baker = rig_open (rig);
+    rig_begin_ready (rig, 8, "cake", 1);
+    rig_list (rig);
+    rig_item (rig, STP_READY, &attempt);
+    rig_send (rig, baker);
+    rig_turn (rig);
+    cr_assert (revoke_find (rig->core, 2));
+    return revoke_find (rig->core, 1);
+}
+
+Test (core_children, a_cancelled_parent_waits_for_the_child_of_a_given_step)
+{
+    cr_assert (s_waits_after_give (true, false));
+}
+
+Test (core_children, a_retried_parent_waits_for_the_child_of_a_given_step)
+{
+    cr_assert (s_waits_after_give (true, true));
+}
+
+Test (core_children, a_parent_that_goes_on_does_not_wait_for_the_child_of_a_given_step)
+{
+    cr_assert_not (s_waits_after_give (false, false));
 }
 
 Test (core_children, a_retried_parent_watches_its_failed_children_again)
