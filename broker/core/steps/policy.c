@@ -582,8 +582,8 @@ rewind_say (const core_t *core, const task_t *task, stint_words_t *out)
     const step_t *mark = steps_row (&core->steps, clean_up_find (core, task));
     stint_words_add (out, "task ");
     stint_words_number (out, mark->use);
-    stint_words_add (out,
-                     " cleans up after it, and may undo its steps: retry it --from the "
-                     "first step that must run again, or keep all with --from ");
+    stint_words_add (out, " cleans up after it, and may undo its steps: once that task "
+                          "has ended, retry --from the first step that must run again, "
+                          "or keep all with --from ");
     s_write_mark (mark, out);
 }
