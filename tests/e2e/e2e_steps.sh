@@ -340,6 +340,11 @@ touch "$home/may_end"
 gives 0 wait "$clean_up"
 gives 65 retry "$task"
 has err "task $clean_up cleans up after it, .* keep all with --from else-$clean_up"
+has err 'once that task has ended, retry --from'
+gives 65 retry "$task" --step breakfast=none
+has err 'the result of the step was recorded'
+gives 0 show "$task"
+has out 'breakfast, .*: none'
 
 #  An export cannot move steps that may be undone, and says so
 gives 65 export hotel --state cancelled

@@ -73,6 +73,25 @@ stint -q retry "$task" --from "else-$((task + 1))"
 reaches "$task" 'done'
 
 #  ---------------------------------------------------------------------------------
+#  A cancelled child is named, and a retry can replace a clean-up that has not started
+
+start_worker trips --exec 'echo a | stint step seat --map seats'
+task=$(stint push trips x --else 'refunds x' | sed -n 1p)
+reaches "$task" delayed
+stint -q cancel $((task + 2))
+reaches "$task" dead
+tells "failed: task $((task + 2)) was cancelled" show "$task"
+stint -q cancel $((task + 1))
+stint -q retry "$task" --from "else-$((task + 1))"
+reaches "$task" delayed
+second=$(stint push undo x --after "$task" --when failure)
+tells '^state *blocked' show "$second"
+stint -q cancel "$task"
+reaches "$second" 'done'
+tells '^state *cancelled' show $((task + 1))
+tells "task $second cleans up after it" retry "$task"
+
+#  ---------------------------------------------------------------------------------
 #  An undecided task outlasts the collection of its batch, a restart, its time and a full group
 
 start_worker pay --exec 'grep -q free || stint step transfer --at-most-once -- false'

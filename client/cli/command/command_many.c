@@ -143,11 +143,13 @@ s_change_one (command_call_t *call, stint_change_t change, uint64_t id)
             COMMAND_INPUT, task_steps_hint (call->client, id, options->from, hint),
             "cannot retry task %" PRIu64 " from \"%s\": the task has no step of this name",
             id, options->from);
+    const char *kept =
+        options->given ? "the result of the step was recorded nevertheless" : NULL;
     if (status == STINT_ERR_NOT_FOUND || status == STINT_ERR_INVALID)
-        return command_fail (COMMAND_INPUT, NULL, "cannot %s task %" PRIu64 ": %s",
+        return command_fail (COMMAND_INPUT, kept, "cannot %s task %" PRIu64 ": %s",
                              s_words [change].verb, id, stint_client_error (call->client));
     if (status == STINT_ERR_TAKEN || status == STINT_ERR_FULL)
-        return command_fail (COMMAND_FULL, NULL, "cannot %s task %" PRIu64 ": %s",
+        return command_fail (COMMAND_FULL, kept, "cannot %s task %" PRIu64 ": %s",
                              s_words [change].verb, id, stint_client_error (call->client));
     if (status != STINT_OK)
         return command_code (call, status);

@@ -37,6 +37,16 @@ s_add (const stint_result_t *child, const char *fallback, stint_writer_t *result
     return true;
 }
 
+static void
+s_describe_failure (const stint_result_t *child, char reason [STINT_REASON_MAX + 1])
+{
+    if (child->state == STINT_CANCELLED && child->result.size == 0)
+        snprintf (reason, STINT_REASON_MAX + 1, "task %" PRIu64 " was cancelled",
+                  child->id);
+    else
+        stint_reason_line (child->result, reason);
+}
+
 static int
 s_give_up (const stint_step_t *step, uint64_t failed, uint64_t count, const char *reason)
 {
@@ -92,7 +102,7 @@ s_collect (command_call_t *call, const stint_step_t *step, const stint_children_
             shifted = true;
         }
         if (!s_add (&child, fallback, results) && failed++ == 0)
-            stint_reason_line (child.result, reason);
+            s_describe_failure (&child, reason);
     }
     return failed > 0 ? s_give_up (step, failed, count, reason) : COMMAND_OK;
 }
