@@ -214,7 +214,9 @@ class Logs(test_processes.Programs):
 
     def test_logging_works_as_without_a_worker(self):
         self.script("""
-            import logging
+            import logging, warnings
+            # Python 3.12 and later warn in the parent while the child writes its line
+            warnings.filterwarnings("ignore", ".*use of fork", DeprecationWarning)
             class Hide(logging.Filter):
                 def filter(self, record):
                     record.msg = record.msg.replace("secret", "***")
