@@ -547,6 +547,15 @@ s_due (stint_dealer_t *self)
     return self->renew_at != 0 ? stint_clock_earlier (due, self->renew_at) : due;
 }
 
+//  Returns true if the wait for a new connection has expired.
+
+static bool
+s_is_overdue (stint_dealer_t *self, int64_t now)
+{
+    return !self->up && now >= self->connect_until
+           && stint_monitor_poll (self->monitor) == STINT_LINK_TRYING;
+}
+
 //  Returns true if the client should try another broker, because the present broker cannot
 //  be reached or the connection has ended. Returns false while received messages are still
 //  to be processed.
@@ -558,7 +567,7 @@ s_should_fail_over (stint_dealer_t *self, int64_t now)
         return false;
     stint_link_t link = stint_monitor_poll (self->monitor);
     bool failed = link == STINT_LINK_FAILED || link == STINT_LINK_LOST
-                  || (link == STINT_LINK_TRYING && now >= self->connect_until)
+                  || s_is_overdue (self, now)
                   || (self->six && stint_monitor_nameless (self->monitor));
     return failed && !self->route.behind
            && !(stint_socket_events (self->socket) & ZMQ_POLLIN);
@@ -589,8 +598,11 @@ s_maintain (stint_dealer_t *self, int64_t now)
     if (self->socket && !self->up && stint_monitor_final (self->monitor))
         s_give_up (self, now);
     if (s_is_open (self)
-        && (now >= stint_peer_gone_at (&self->peer) || s_should_fail_over (self, now)))
+        && (now >= stint_peer_gone_at (&self->peer) || s_should_fail_over (self, now))) {
+        if (s_is_overdue (self, now))
+            stint_brokers_time_out (&self->brokers);
         s_lose (self, now);
+    }
     if (!s_is_open (self) && now >= self->retry_at) {
         s_connect (self, now);
         if (self->up)

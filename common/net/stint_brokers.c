@@ -62,14 +62,23 @@ stint_brokers_tried (const stint_brokers_t *self)
 int64_t
 stint_brokers_patience (const stint_brokers_t *self, int64_t most)
 {
-    int64_t patience = STINT_CONNECT_MS
-                       << (self->failed < PATIENCE_TWICE ? self->failed : PATIENCE_TWICE);
+    uint32_t timeouts = self->timeouts [self->at];
+    uint32_t doublings = timeouts < self->failed ? timeouts : self->failed;
+    int64_t patience = STINT_CONNECT_MS << doublings;
     return self->count > 1 && patience < most ? patience : most;
+}
+
+void
+stint_brokers_time_out (stint_brokers_t *self)
+{
+    if (self->timeouts [self->at] < PATIENCE_TWICE)
+        self->timeouts [self->at]++;
 }
 
 void
 stint_brokers_serve (stint_brokers_t *self)
 {
+    memset (self->timeouts, 0, sizeof self->timeouts);
     self->served = self->at;
     self->leader = self->tried = self->refused = self->failed = 0;
     self->standby = false;

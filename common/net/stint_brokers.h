@@ -34,6 +34,7 @@ typedef struct {
     uint32_t refused;  //  A bit for each broker that refuses this peer for good
     uint32_t failed;   //  Waits since a broker last served
     bool standby;      //  A standby has answered since the last wait
+    uint8_t timeouts [STINT_BROKERS_MAX + 1];  //  Of each broker, since one last served
 } stint_brokers_t;
 
 //  Splits a list of endpoints and copies it, without checking the endpoints. A comma in the
@@ -53,9 +54,14 @@ const char *stint_brokers_last (const stint_brokers_t *self);
 uint32_t stint_brokers_tried (const stint_brokers_t *self);
 
 //  Returns how many milliseconds to wait for a connection before the next broker is tried:
-//  a second, doubled after each wait, but at most `most`. With a single broker the wait is
-//  always `most`.
+//  a second, doubled after each time-out of this broker, but no more often than the
+//  back-off, and at most `most`. With a single broker the wait is always `most`. Refusals
+//  do not count, or a worker would wait for a vanished broker after an election, while the
+//  new leader gives its tasks away.
 int64_t stint_brokers_patience (const stint_brokers_t *self, int64_t most);
+
+//  Records that this wait has expired for the broker in use.
+void stint_brokers_time_out (stint_brokers_t *self);
 
 //  Records that the broker in use serves this peer.
 void stint_brokers_serve (stint_brokers_t *self);

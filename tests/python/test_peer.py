@@ -69,6 +69,31 @@ class Peer(scene.Scene):
         shortest = sum(_peer.backoff(failed, 0) for failed in range(4)) / 1000
         self.assertGreaterEqual(time.monotonic() - began, shortest)
 
+    def test_only_a_time_out_lengthens_the_wait_for_a_silent_broker(self):
+        async def connect():
+            accepted, waits = asyncio.Queue(), []
+            async with await asyncio.start_server(
+                    lambda *ends: accepted.put_nowait(ends), "127.0.0.1", 0) as server:
+                port = server.sockets[0].getsockname()[1]
+                peer = Patient(f"tcp://127.0.0.1:{port},ipc:///nonesuch/broker")
+                life = asyncio.create_task(peer.live())
+                for is_silent in (False, False, True, False):
+                    reader, writer = await asyncio.wait_for(accepted.get(), TIMEOUT)
+                    waits.append(peer._first_patience)
+                    if is_silent:
+                        peer.patience = 0  # the time is up
+                        peer._hurry()
+                        await asyncio.wait_for(reader.read(), TIMEOUT)
+                        peer.patience = 3600
+                    writer.close()
+                life.cancel()
+                await asyncio.wait({life})
+            return waits
+
+        with unittest.mock.patch.multiple(_peer, RETRY_MS=3_600_000, RETRY_MAX_MS=3_600_000):
+            with unittest.mock.patch.object(_peer.wire, "CONNECT_MS", 100_000):
+                self.assertEqual(asyncio.run(connect()), [100, 100, 100, 200])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -1189,8 +1189,10 @@ s_on_time (stint_worker_connection_t *self)
             s_send_bare (self, STP_HEARTBEAT);
         return;
     }
-    if (self->now >= self->connect_until)
+    if (self->now >= self->connect_until && !self->broken) {
+        stint_brokers_time_out (&self->brokers);
         s_give_up (self, "%s", stint_monitor_cause (self->monitor));
+    }
     if (self->doubt_at && self->now >= self->doubt_at) {
         self->doubt_at = 0;
         s_report_cause (self, stint_monitor_cause (self->monitor));

@@ -53,6 +53,7 @@ export class Peer {
     #served = false;
     #renews = false; //  Whether the same broker gets a new connection, without a pause
     #failed = 0; //  Pauses since a broker was heard
+    #timeouts = new Map(); //  Unanswered connections to each broker since then
     #again = 0; //  When the pause is over
     #standby = ""; //  Text of the last standby, for people
     #fault = ""; //  Why this connection ends, and
@@ -91,10 +92,13 @@ export class Peer {
         if (!this.#socket && now >= this.#again) this.#connect(now);
         const several = this.brokers.length > 1 || this.#learned;
         const other = !this.ready && several; //  It may answer sooner
-        const patience = Math.min(other ? CONNECT_MS * 2 ** this.#failed : Infinity, this.patience);
+        const timeouts = this.#timeouts.get(this.endpoint) ?? 0;
+        const patience = Math.min(other ? CONNECT_MS * 2 ** timeouts : Infinity, this.patience);
         const exposed = this.#isExposed();
         const early = exposed && this.patience > 2 * this.beat ? this.beat : 0;
         if (now > this.#heard + patience - early) {
+            if (other && this.#socket && !this.#socket.destroyed)
+                this.#timeouts.set(this.endpoint, timeouts + 1);
             this.#renews = exposed;
             this.#fail("it is silent");
         }
@@ -248,6 +252,7 @@ export class Peer {
         this.known = this.#heard;
         this.#served = this.#heard > this.#began + RECONNECT_MS; //  Skips a broker that is stopping
         [this.#failed, this.#standby] = [0, ""];
+        if (this.#timeouts.size > 0) this.#timeouts.clear();
         if (fields.u) [this.beat, this.patience] = [fields.u, fields.u * fields.y];
         if (command === BYE || fields.e === "stopping") this.#fail(fields.m || "it is stopping");
         else if (command !== HEARTBEAT) this.hear(command, fields, frames);

@@ -87,6 +87,7 @@ class Peer:
         self._is_unresolved = False  # True if it has found no IPv4 address
         self._starved = False  # True if the last attempt to connect lacked descriptors
         self._failed = 0  # pauses since a broker has served
+        self._timeouts: dict[str, int] = {}  # unanswered connections to each broker since then
         self._next_at = 0.0  # when advance() has something to do
         self._since = time.monotonic()  # from when on it has waited for a broker
         self._has_warned = False  # that the broker is away
@@ -225,6 +226,8 @@ class Peer:
         short = wire.RECONNECT_MS / 1000 * self._several()  # skips a broker that is stopping
         served = self._leader is None and self._heard > self._began + short
         at_once = self._renews or self._is_unresolved or self._is_probing and self._is_over
+        if served or self._renews:
+            self._timeouts.clear()
         if self._renews:
             self._renews, self._failed, self._last, self._tried = False, 0, self.endpoint, set()
         error, self._error = self._error, None
@@ -261,7 +264,8 @@ class Peer:
             return
         self._began = self._heard = time.monotonic()
         self._greeted, self._leader, self._sent = False, None, 0
-        self._first_patience = (wire.CONNECT_MS << min(self._failed, 16)) / 1000 if (
+        doublings = min(self._timeouts.get(self.endpoint, 0), self._failed, 16)
+        self._first_patience = (wire.CONNECT_MS << doublings) / 1000 if (
             self._several()) else math.inf
         self._close_sockets()  # of an interrupted call
         self._choose_context()
@@ -397,6 +401,8 @@ class Peer:
         if is_exposed and round(self.patience / self.beat) > 2:
             lost_at -= self.beat
         if self._is_over or now >= lost_at:
+            if is_new and not self._is_over:
+                self._timeouts[self.endpoint] = self._timeouts.get(self.endpoint, 0) + 1
             self._renews = is_exposed
             return False
         if now >= self._sent + self.beat:

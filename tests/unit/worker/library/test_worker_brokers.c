@@ -101,6 +101,43 @@ Test (worker_brokers, a_leader_that_is_not_on_the_list_is_named_while_others_are
     puppet_destroy (&standby);
 }
 
+//  Answers as a standby without a leader. Returns the time until the worker asks again.
+
+static int64_t
+s_round_ms (puppet_t *standby)
+{
+    int64_t began = zclock_mono ();
+    s_standby (standby, "");
+    puppet_expect (standby, STP_READY);
+    return zclock_mono () - began;
+}
+
+Test (worker_brokers, only_a_time_out_lengthens_the_wait_for_a_silent_broker)
+{
+    puppet_t *standby = puppet_new ();
+    struct sockaddr_in name = {.sin_family = AF_INET,
+                               .sin_addr.s_addr = htonl (INADDR_LOOPBACK)};
+    socklen_t size = sizeof name;
+    int handle = socket (AF_INET, SOCK_STREAM, 0);
+    cr_assert (bind (handle, (struct sockaddr *) &name, size) == 0);
+    cr_assert (getsockname (handle, (struct sockaddr *) &name, &size) == 0);
+    char other [32];
+    snprintf (other, sizeof other, "tcp://127.0.0.1:%d", ntohs (name.sin_port));
+    stint_worker_t *worker = s_worker (puppet_endpoint (standby), other, "");
+    puppet_expect (standby, STP_READY);
+    for (int round = 0; round < 4; round++)
+        s_round_ms (standby);
+
+    //  The other broker has refused so far, and is silent from now on
+    cr_assert (listen (handle, 8) == 0);
+    int64_t first_ms = s_round_ms (standby);
+    cr_expect_lt (first_ms, 2300, "the round took %lld ms", (long long) first_ms);
+    cr_expect_gt (s_round_ms (standby), 2300);
+    stint_worker_destroy (&worker);
+    puppet_destroy (&standby);
+    close (handle);
+}
+
 Test (worker_brokers, an_invalid_endpoint_of_a_list_is_named)
 {
     stint_worker_t *worker = s_worker ("ipc:///nonesuch/broker", "tcp://b", "");
