@@ -1,6 +1,7 @@
 """The connection to the broker: it is used as soon as it exists."""
 #  SPDX-License-Identifier: MPL-2.0
 import asyncio
+import socket
 import time
 import unittest
 import unittest.mock
@@ -8,7 +9,7 @@ import unittest.mock
 import scene
 import zmq
 from scene import TIMEOUT
-from stint import _address, _peer
+from stint import _address, _peer, _pulse
 
 
 class Patient(_peer.Peer):
@@ -93,6 +94,16 @@ class Peer(scene.Scene):
         with unittest.mock.patch.multiple(_peer, RETRY_MS=3_600_000, RETRY_MAX_MS=3_600_000):
             with unittest.mock.patch.object(_peer.wire, "CONNECT_MS", 100_000):
                 self.assertEqual(asyncio.run(connect()), [100, 100, 100, 200])
+
+    def test_the_handshake_of_tcp_is_no_sign_of_life(self):
+        pulse = _pulse.Pulse()
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            with socket.create_connection(server.getsockname()) as near, server.accept()[0] as far:
+                pulse.begin(near.fileno())
+                self.assertIsNone(pulse.silence())
+                far.send(b"x")
+                near.recv(1)
+                self.assertLess(pulse.silence(), TIMEOUT)
 
 
 if __name__ == "__main__":

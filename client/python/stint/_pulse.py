@@ -14,6 +14,7 @@ import sys
 from typing import Optional
 
 LAST_DATA_RECEIVED = 52  # offset in struct tcp_info: milliseconds since then
+BYTES_RECEIVED = slice(128, 136)  # in the same struct, since Linux 4.1
 
 
 class Pulse:
@@ -30,15 +31,17 @@ class Pulse:
             self._file = -1
 
     def silence(self) -> Optional[float]:
-        """Returns for how many seconds no byte has arrived, or None if that is unknown."""
+        """Returns for how many seconds no byte has arrived, or None if no last byte is known."""
         if sys.platform != "linux" or self._file < 0:
             return None
         try:
             if os.fstat(self._file).st_ino != self._node:
                 return None
             with socket.socket(fileno=os.dup(self._file)) as line:
-                state = line.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 104)
+                state = line.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, BYTES_RECEIVED.stop)
         except OSError:
+            return None
+        if state[BYTES_RECEIVED] == bytes(8):  # the kernel also accepts for a frozen broker
             return None
         milliseconds: int = struct.unpack_from("=I", state, LAST_DATA_RECEIVED)[0]
         return milliseconds / 1000
