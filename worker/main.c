@@ -170,23 +170,31 @@ s_tell_programs (const worker_options_t *options)
 }
 
 //  Destroys the worker and returns the exit code. If the broker is unreachable, it may not
-//  have received all results, so the exit code reports an error.
+//  have received all results, so the exit code reports an error. The broker may return or
+//  fail while the worker waits for the last acknowledgements.
 
 static int
 s_part (stint_worker_t *worker, const worker_options_t *options, int code)
 {
+    bool was_connected = stint_worker_connected (worker);
+    bool acknowledged = stint_worker_finish (worker);
+    bool reachable = stint_worker_connected (worker) || (was_connected && acknowledged);
     if (stint_worker_denied (worker)) {
         stint_say ("stint-worker: %s", stint_worker_error (worker));
         if (*stint_worker_hint (worker))
             stint_say ("       %s", stint_worker_hint (worker));
         code = STINT_PROGRAM_DENIED;
     }
-    else if (!stint_worker_connected (worker)) {
+    else if (!reachable) {
         stint_say ("stint-worker: %s (endpoint from: %s)\n"
                    "       tasks whose results it has not confirmed will run again",
                    stint_worker_error (worker), options->endpoint.source);
         code = STINT_PROGRAM_LISTEN;
     }
+    else if (!acknowledged)
+        stint_say ("stint-worker: the broker at %s has not acknowledged all results\n"
+                   "       their tasks may run again; see the broker's log",
+                   stint_worker_broker (worker));
     stint_worker_destroy (&worker);
     return code;
 }

@@ -1084,7 +1084,7 @@ stint_worker_announce (stint_worker_t *self)
 //  already ended.
 
 static void
-s_disconnect (stint_worker_t *self)
+s_await_acknowledgements (stint_worker_t *self)
 {
     stint_worker_connection_finish (self->connection);
     stint_worker_connection_turn (self->connection, true);
@@ -1097,7 +1097,22 @@ s_disconnect (stint_worker_t *self)
         poll (items, 2, (int) (span > 0 ? span : 0));
         stint_worker_connection_turn (self->connection, true);
     }
-    stint_worker_connection_destroy (&self->connection);
+}
+
+bool
+stint_worker_finish (stint_worker_t *self)
+{
+    assert (self);
+    if (!self->connection)
+        return true;
+    if (!self->leaving) {
+        stint_keeper_stop (self);
+        s_flush_results (self);
+        s_poll_connection (self);
+        s_return_unstarted (self);
+        s_await_acknowledgements (self);
+    }
+    return stint_worker_connection_acknowledged (self->connection);
 }
 
 static void
@@ -1132,13 +1147,9 @@ stint_worker_destroy (stint_worker_t **self_p)
     stint_worker_t *self = *self_p;
     if (!self)
         return;
-    if (self->connection) {
-        stint_keeper_stop (self);
-        s_flush_results (self);
-        s_poll_connection (self);
-        s_return_unstarted (self);
-        s_disconnect (self);
-    }
+    stint_worker_finish (self);
+    if (self->connection)
+        stint_worker_connection_destroy (&self->connection);
     s_free_all (self);
     *self_p = NULL;
 }

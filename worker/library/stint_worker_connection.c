@@ -1100,6 +1100,12 @@ stint_worker_connection_finished (const stint_worker_connection_t *self)
     return self->finishing && (!self->first || self->now >= self->finish_at);
 }
 
+bool
+stint_worker_connection_acknowledged (const stint_worker_connection_t *self)
+{
+    return !self->first;
+}
+
 stint_news_t *
 stint_worker_connection_news (stint_worker_connection_t *self)
 {

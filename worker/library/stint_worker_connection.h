@@ -219,6 +219,9 @@ void stint_worker_connection_set_report (stint_worker_connection_t *self,
 void stint_worker_connection_finish (stint_worker_connection_t *self);
 bool stint_worker_connection_finished (const stint_worker_connection_t *self);
 
+//  Returns true if the broker has acknowledged all results.
+bool stint_worker_connection_acknowledged (const stint_worker_connection_t *self);
+
 //  ---------------------------------------------------------------------------------
 //  Steps of a turn, which the fuzz target calls one by one
 

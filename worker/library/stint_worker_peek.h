@@ -60,6 +60,11 @@ uint64_t stint_worker_number (const stint_worker_t *self);
 //  worker is killed before its tasks have ended. stint_worker_stop does that as well.
 void stint_worker_announce (stint_worker_t *self);
 
+//  Returns unstarted tasks and waits for acknowledgements, as stint_worker_destroy does.
+//  Returns true if all results are acknowledged. Afterwards the caller may only read the
+//  state of the connection, and destroy the worker.
+bool stint_worker_finish (stint_worker_t *self);
+
 //  Like stint_attempt_done, and sends the attempt's log for the record of the task.
 //  `log_omitted` is the number of bytes that STINT_LOG_MARK stands for. Copies the log.
 void stint_attempt_done_with_log (stint_attempt_t **self_p, stint_bytes_t result,
