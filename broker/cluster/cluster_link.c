@@ -45,6 +45,7 @@
 //
 //  A broker with another key cannot read the first message of the handshake, and only
 //  closes the connection. So does one that was just killed, but not several times in a row.
+//  A handshake with a frozen broker times out, which is the same event with another errno.
 
 typedef struct {
     void *events;  //  Socket with the events of the watched one; null: none
@@ -97,13 +98,16 @@ s_monitor_lacks_host (cluster_monitor_t *self)
     while (self->events
            && zmq_recv (self->events, frame, sizeof frame, ZMQ_DONTWAIT) >= 0) {
         uint16_t event;
+        uint32_t error;
         memcpy (&event, frame, sizeof event);
+        memcpy (&error, frame + sizeof event, sizeof error);
         zmq_recv (self->events, address, sizeof address, ZMQ_DONTWAIT);
         again |= event == ZMQ_EVENT_CONNECT_RETRIED;
         self->begun |= event != ZMQ_EVENT_CONNECT_RETRIED;
         self->entered |= event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
-        self->closed += event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
-        if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
+        if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
+            self->closed = error == EPIPE || error == ECONNRESET ? self->closed + 1 : 0;
+        else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
             self->closed = CLOSED_MAX;
         else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
             self->closed = 0;

@@ -22,6 +22,7 @@
 
 static char s_folder [64];
 static char s_names [3][128];  //  Addresses
+static int s_ports [3];        //  Sockets that reserve their TCP ports
 static cluster_link_t *s_links [3];
 static stint_key_t s_key;
 
@@ -63,6 +64,7 @@ s_use_tcp (void)
         getsockname (file, (struct sockaddr *) &name, &size);
         snprintf (s_names [index], sizeof s_names [0], "tcp://127.0.0.1:%u",
                   ntohs (name.sin_port));
+        s_ports [index] = file;
     }
 }
 
@@ -284,6 +286,32 @@ Test (cluster_link, only_peers_with_the_same_secret_key_get_through)
     s_send (0, 2, false, "no key");
     for (int at = 0; at < 3; at++)
         cr_expect_str_eq (s_receive (at, SILENCE_MS), "");
+}
+
+//  The kernel of a frozen broker accepts connections, and each handshake times out. A link
+//  has two connections to a broker, so ten in all include more than three failures of each.
+
+Test (cluster_link, a_frozen_broker_is_not_reported_to_have_another_key,
+      .description = CHECK_LONG)
+{
+    s_use_tcp ();
+    s_open (0, &s_key);
+    cr_assert_eq (listen (s_ports [1], 16), 0);
+    struct pollfd item = {s_ports [1], POLLIN, 0};
+    for (int accepted = 0; accepted < 10; accepted++) {
+        s_send (0, 1, false, "vote");
+        cr_assert (!cluster_link_has_other_key (s_links [0], s_names [1]));
+        cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
+        cr_assert_geq (accept (s_ports [1], NULL, NULL), 0);
+    }
+
+    stint_key_t other = {.name = "other"};
+    stint_key_renew (&other);
+    s_open (2, &other);
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!cluster_link_has_other_key (s_links [0], s_names [2]) && idle_clock_nap (until))
+        s_send (0, 2, false, "vote");
+    cr_expect (cluster_link_has_other_key (s_links [0], s_names [2]));
 }
 
 //  libzmq itself does not reconnect after a failed handshake.
