@@ -40,7 +40,8 @@ def main(arguments: Optional[Sequence[str]] = None) -> None:
                         help="replace a process after so many calls; with --threads, exit")
     parser.add_argument("--renew-memory", default=0, metavar="SIZE",
                         help="the same at a resident size, such as 512M")
-    parser.add_argument("--broker", metavar="ENDPOINT", help="ipc://PATH or tcp://HOST:PORT")
+    parser.add_argument("--broker", metavar="ENDPOINT",
+                        help="ipc://PATH or tcp://HOST:PORT, or a comma-separated list")
     parser.add_argument("--key-file", metavar="FILE", help="key for a broker on another machine")
     given = parser.parse_args(arguments)
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s", level=logging.INFO)

@@ -36,7 +36,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="replace a process after this many tasks; without --processes, exit")
     add("--renew-memory", default=0, metavar="SIZE",
         help="the same at a resident size, such as 512M")
-    add("--broker", metavar="ENDPOINT", help="ipc://PATH or tcp://HOST:PORT")
+    add("--broker", metavar="ENDPOINT",
+        help="ipc://PATH or tcp://HOST:PORT, or a comma-separated list")
     add("--key-file", metavar="FILE", help="access key for a broker on another machine")
     add("--reload", action="store_true",
         help="restart when a Python file below the working directory changes; for development")
