@@ -230,8 +230,8 @@ s_check_clock (const core_t *core, const record_clock_t *record)
 static const char *
 s_check_body_meta (const record_body_t *record)
 {
-    const uint8_t *payload = record->payload.data;  //  Null if the record has none
-    bool follows = payload && record->meta.data == payload + record->payload.size;
+    const uint8_t *end = record->payload.data + record->payload.size;
+    bool follows = record->meta.size > 0 && record->meta.data == end;
     return follows && !stint_meta_check (record->meta)
                ? NULL
                : "it has a task with invalid metadata";

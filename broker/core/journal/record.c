@@ -85,12 +85,18 @@ s_member (const record_t *self, const record_field_t *field)
     return (void *) ((uintptr_t) self + field->offset);
 }
 
+static bool
+s_is_bytes (const record_field_t *field)
+{
+    return field->encoding == RECORD_IS_BYTES || field->encoding == RECORD_IS_VALUE;
+}
+
 //  Returns false for the number 0 and for empty bytes.
 
 static bool
 s_is_set (const record_t *self, const record_field_t *field)
 {
-    if (field->encoding == RECORD_IS_BYTES || field->encoding == RECORD_IS_VALUE)
+    if (s_is_bytes (field))
         return ((const stint_bytes_t *) s_member (self, field))->size > 0;
     return *(const uint64_t *) s_member (self, field) != 0;
 }
@@ -613,6 +619,20 @@ s_read_field (stint_reader_t *reader, record_any_t *self, const record_field_t *
     }
 }
 
+//  Places the empty bytes of the missing fields at the end of their record, because
+//  locations in the journal are computed from the addresses of fields.
+
+static void
+s_place_missing (record_t *self, const record_field_t *field, const uint8_t *end)
+{
+    for (; field->name; field++) {
+        if (s_is_bytes (field))
+            ((stint_bytes_t *) s_member (self, field))->data = end;
+        else if (field->encoding == RECORD_IS_PAYLOAD)
+            ((record_payload_t *) s_member (self, field))->bytes.data = end;
+    }
+}
+
 //  Reads the kind of a record, and what precedes it. Returns RECORD_DROPPED if that wraps
 //  no kind that this version knows, and the version of a record that is too new.
 
@@ -661,6 +681,7 @@ record_read (record_any_t *self, stint_reader_t *reader)
     }
     for (; values > 0 && !reader->bad; values--)
         stint_read_skip (reader);
+    s_place_missing (&self->head, field, reader->at);
     self->head.whole = (stint_bytes_t){start, (size_t) (reader->at - start)};
     return reader->bad ? -1 : 1;
 }

@@ -497,6 +497,25 @@ Test (record, elements_that_are_missing_are_zero_and_further_ones_are_passed_ove
     cr_assert_eq (record.group.settings.paused, 0);
 }
 
+Test (record, missing_bytes_are_empty_and_at_the_end_of_their_record)
+{
+    EACH_KIND (kind)
+    {
+        const uint8_t bare [] = {0x91, (uint8_t) kind};
+        record_any_t record = s_read ((stint_bytes_t){bare, sizeof bare});
+        if (kind == RECORD_KEPT_TASK)
+            cr_expect_eq (record.kept_task.payload.bytes.data, bare + sizeof bare);
+        for (const record_field_t *field = record_fields (kind); field->name; field++) {
+            if (field->encoding != RECORD_IS_BYTES && field->encoding != RECORD_IS_VALUE)
+                continue;
+            stint_bytes_t bytes;
+            memcpy (&bytes, (uint8_t *) &record + field->offset, sizeof bytes);
+            cr_expect (bytes.size == 0 && bytes.data == bare + sizeof bare, "%s of %s",
+                       field->name, record_name (kind));
+        }
+    }
+}
+
 static stint_bytes_t *
 s_owner (record_any_t *record)
 {
