@@ -16,13 +16,13 @@ step_split (stint_bytes_t *rest, uint8_t separator)
     return part;
 }
 
-//  The member `by` of a record stands between the name of the step and its value, behind
-//  two bytes with its type and size.
+//  The member `awaited` of a record stands between the name of the step and its value.
 
 static stint_bytes_t
 s_by (const step_t *step, const uint8_t *name)
 {
-    return (stint_bytes_t){name + step->name_size + 2, name [step->name_size + 1]};
+    stint_reader_t reader = {name + step->name_size, name + step->value_at, false};
+    return stint_read_bytes (&reader);
 }
 
 stint_bytes_t
