@@ -3,6 +3,7 @@
 import celery
 import pytest
 from celery.utils.threads import LocalStack
+from t.integration.tasks import add
 
 
 def pytest_configure(config):
@@ -11,4 +12,9 @@ def pytest_configure(config):
 
 @pytest.fixture(autouse=True)
 def worker(celery_session_worker):
-    """Some tests rely on the worker of others."""
+    """Begins each test with an idle worker. Some tests rely on the worker of others.
+
+    Others leave up to 8 s of tasks behind, which is longer than the next test waits for its own.
+    The worker runs one task at a time, so it is idle when a further one has ended.
+    """
+    celery_session_worker.app.send_task(add.name, (1, 1)).get(timeout=60)
