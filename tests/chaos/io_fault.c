@@ -211,6 +211,7 @@ s_write_joined (int file, const struct iovec *parts, int count)
 STINT_EXPORT ssize_t
 write (int file, const void *data, size_t size)
 {
+    pthread_testcancel ();  //  The C library's write is a cancellation point
     if (s_fails ("write", file, NULL) && (size = s_short (size)) == 0)
         return -1;
     return syscall (SYS_write, file, data, size);

@@ -99,6 +99,7 @@ stint_worker_new (const char *endpoint)
     self->settings.groups = self->groups;
     self->settings.offers = self->offers;
     atomic_init (&self->stopped, false);
+    atomic_init (&self->stopping, 0);
     atomic_init (&self->slot, NULL);
     snprintf (self->news.cause, sizeof self->news.cause, "not connected so far");
 
@@ -1055,14 +1056,23 @@ stint_worker_run (stint_worker_t *self, stint_worker_fn *handler, void *argument
     return self->invalid ? STINT_ERR_INVALID : STINT_OK;
 }
 
+//  As soon as `stopped` is set, another thread may return from stint_worker_run and call
+//  stint_worker_destroy, which then waits for `stopping` to become zero. A cancellation in
+//  write () would leave it above zero. A signal handler cannot use a lock instead.
+
 void
 stint_worker_stop (stint_worker_t *self)
 {
     assert (self);
     int error = errno;
+    int cancel_state;
+    pthread_setcancelstate (PTHREAD_CANCEL_DISABLE, &cancel_state);
+    atomic_fetch_add (&self->stopping, 1);
     atomic_store (&self->stopped, true);
     stint_keeper_ring (self->stop_fd);
     stint_keeper_ring (self->wake_fd);  //  The keeper tells the broker
+    atomic_fetch_sub (&self->stopping, 1);
+    pthread_setcancelstate (cancel_state, &cancel_state);
     errno = error;
 }
 
@@ -1150,6 +1160,8 @@ stint_worker_destroy (stint_worker_t **self_p)
     stint_worker_finish (self);
     if (self->connection)
         stint_worker_connection_destroy (&self->connection);
+    while (atomic_load (&self->stopping) > 0)
+        poll (NULL, 0, 1);
     s_free_all (self);
     *self_p = NULL;
 }

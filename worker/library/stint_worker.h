@@ -88,7 +88,8 @@ STINT_EXPORT stint_status_t stint_worker_run (stint_worker_t *self,
                                               stint_worker_fn *handler, void *argument);
 
 //  Makes stint_worker_run and stint_worker_next return. Can be called from any thread and
-//  from a signal handler.
+//  from a signal handler. After they have returned, the worker may be destroyed at once:
+//  stint_worker_destroy waits until the call that stopped them has ended.
 STINT_EXPORT void stint_worker_stop (stint_worker_t *self);
 
 //  Returns true after stint_worker_next has received the broker's command to drain, or

@@ -42,6 +42,7 @@ struct stint_worker {
     atomic_int stop_fd;          //  Readable after stint_worker_stop
     int poll_fd;                 //  Readable when there is news
     atomic_bool stopped;         //  stint_worker_stop was called
+    atomic_int stopping;         //  Calls of stint_worker_stop that still use the worker
 
     //  The connection to the broker and the keeper thread
     stint_worker_settings_t settings;  //  The texts belong to the worker

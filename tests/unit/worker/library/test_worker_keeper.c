@@ -5,7 +5,9 @@
 #include "tests/support/idle_clock.h"
 #include "tests/support/puppet.h"
 #include "worker/library/stint_worker.h"
+#include "worker/library/stint_worker_caller.h"
 
+#include "common/os/stint_clock.h"
 #include "common/os/stint_pidfd.h"
 #include <criterion/criterion.h>
 #include <poll.h>
@@ -13,6 +15,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -179,6 +182,81 @@ Test (worker_keeper, a_signal_handler_may_stop_it)
     pthread_kill (runner.thread, SIGUSR1);
     pthread_join (runner.thread, NULL);
     puppet_destroy (&broker);
+}
+
+static void *
+s_call_stop (void *worker)
+{
+    stint_worker_stop (worker);
+    return NULL;
+}
+
+static void *
+s_call_destroy (void *argument)
+{
+    stint_worker_t *worker = argument;
+    stint_worker_destroy (&worker);
+    return NULL;
+}
+
+//  Starts a thread that blocks in stint_worker_stop, at a point where stint_worker_run
+//  would already return. Returns an eventfd: reading it lets the thread continue.
+
+static int
+s_begin_stop (stint_worker_t *worker, pthread_t *thread)
+{
+    int full = eventfd (0, 0);
+    cr_assert_eq (eventfd_write (full, UINT64_MAX - 1), 0);
+    cr_assert_geq (dup2 (full, worker->stop_fd), 0);
+    cr_assert_eq (pthread_create (thread, NULL, s_call_stop, worker), 0);
+    int64_t until = stint_clock_ms () + PATIENCE_MS;
+    while (!atomic_load (&worker->stopped))
+        cr_assert (idle_clock_nap (until));
+    return full;
+}
+
+static void
+s_finish_stop (int full, pthread_t thread)
+{
+    eventfd_t count;
+    cr_assert_eq (eventfd_read (full, &count), 0);
+    pthread_join (thread, NULL);
+    close (full);
+}
+
+//  Joins the thread if it ends within this time on the idle clock.
+
+static bool
+s_ends_within (pthread_t thread, int64_t span_ms)
+{
+    int64_t until = stint_clock_ms () + span_ms;
+    while (pthread_tryjoin_np (thread, NULL) != 0) {
+        if (!idle_clock_nap (until))
+            return false;
+    }
+    return true;
+}
+
+Test (worker_keeper, destroy_waits_until_another_thread_has_left_stop)
+{
+    stint_worker_t *worker = stint_worker_new ("ipc://unused");
+    pthread_t stopper, destroyer;
+    int full = s_begin_stop (worker, &stopper);
+    cr_assert_eq (pthread_create (&destroyer, NULL, s_call_destroy, worker), 0);
+    cr_assert_not (s_ends_within (destroyer, 100), "the worker was freed while in use");
+    s_finish_stop (full, stopper);
+    cr_assert (s_ends_within (destroyer, PATIENCE_MS));
+}
+
+Test (worker_keeper, destroy_does_not_wait_for_a_thread_that_was_cancelled_in_stop)
+{
+    stint_worker_t *worker = stint_worker_new ("ipc://unused");
+    pthread_t stopper, destroyer;
+    int full = s_begin_stop (worker, &stopper);
+    cr_assert_eq (pthread_cancel (stopper), 0);
+    s_finish_stop (full, stopper);
+    cr_assert_eq (pthread_create (&destroyer, NULL, s_call_destroy, worker), 0);
+    cr_assert (s_ends_within (destroyer, PATIENCE_MS));
 }
 
 Test (worker_keeper, goodbye_is_heard_while_a_handler_runs)
