@@ -37,7 +37,7 @@ typedef void (stint_worker_fn) (stint_attempt_t *attempt, void *argument);
 STINT_EXPORT stint_worker_t *stint_worker_new (const char *endpoint);
 
 //  Returns unstarted tasks to the broker, waits up to five seconds until all results are
-//  recorded, disconnects, and sets the caller's pointer to null.
+//  recorded, disconnects within another second, and sets the caller's pointer to null.
 STINT_EXPORT void stint_worker_destroy (stint_worker_t **self_p);
 
 //  Adds a group whose tasks the worker runs, at most 16. Call stint_worker_serve before the
@@ -87,9 +87,10 @@ STINT_EXPORT int stint_worker_fd (stint_worker_t *self);
 STINT_EXPORT stint_status_t stint_worker_run (stint_worker_t *self,
                                               stint_worker_fn *handler, void *argument);
 
-//  Makes stint_worker_run and stint_worker_next return. Can be called from any thread and
-//  from a signal handler. After they have returned, the worker may be destroyed at once:
-//  stint_worker_destroy waits until the call that stopped them has ended.
+//  Makes stint_worker_run and stint_worker_next return, also in all later calls. Can be
+//  called from any thread and from a signal handler. The worker may be destroyed as soon as
+//  stint_worker_run or stint_worker_next has returned: stint_worker_destroy waits until the
+//  call that stopped the worker has ended.
 STINT_EXPORT void stint_worker_stop (stint_worker_t *self);
 
 //  Returns true after stint_worker_next has received the broker's command to drain, or
