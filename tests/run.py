@@ -6,9 +6,10 @@ A test is a shell script in a folder of tests/ whose first comment has these lin
 
     #  Tier: main sanitize      the tiers that run it; sanitize uses the build with ASan
     #  Needs: curl root         Debian packages, and abilities of the machine; may be repeated
-    #  Start: first             optional; first: a long script; alone: no other runs beside it
+    #  Start: alone             optional; no other script runs beside it
 
 The scripts of the tier platforms start whole systems, so each runs alone, and "all" omits them.
+The others start in the order of tests/times.table, the longest first and new ones before those.
 
 A script passes with exit code 0, unless a sanitizer has reported an error. It prints
 "SKIP: reason" for each check that it cannot make, and exits with 77 if it made none. If its last
@@ -20,6 +21,7 @@ The exit code is 1 if a test failed, if none passed, or if one was skipped while
 import argparse
 import contextlib
 import functools
+import math
 import os
 import re
 import signal
@@ -31,10 +33,15 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import timing
+
 TIERS_OF_ALL = ("main", "system", "clients", "sanitize", "mutants", "source", "packages")
 TIERS = (*TIERS_OF_ALL, "platforms")
-STARTS = ("alone", "first", "any")
+TIMES = Path("tests/times.table")
 EXIT_SKIPPED = 77
+
+#  Scripts at a time for each processor. Most scripts wait, so more start while processors are idle.
+MIN_JOBS, MAX_JOBS = 2, 5
 
 #  Each need that is not a package: a command that tests for it, and the reason of a skip.
 #  $1 is the folder of the build.
@@ -67,7 +74,7 @@ class Test:
     path: Path
     tier: str
     needs: list[str]
-    start: str
+    alone: bool
 
 
 @dataclass
@@ -77,6 +84,7 @@ class Totals:
     failed: int = 0
     failures: list[str] = field(default_factory=list)
     skips: list[str] = field(default_factory=list)
+    costs: dict[str, timing.Cost] = field(default_factory=dict)
 
 
 def read_tests(path: Path) -> list[Test]:
@@ -85,12 +93,12 @@ def read_tests(path: Path) -> list[Test]:
     header = dict(re.findall(r"^#  (Tier|Start): (.*)", comment, re.M))
     needs = " ".join(re.findall(r"^#  Needs: (.*)", comment, re.M)).split()
     tiers = header.get("Tier", "").split()
-    start = "alone" if "platforms" in tiers else header.get("Start", "any")
+    alone = "platforms" in tiers or "Start" in header
     if not set(tiers) <= set(TIERS) or (not tiers and re.search("^e2e_|_test$", path.stem)):
         sys.exit(f"{path}: the first comment needs a line '#  Tier: ' with one of {TIERS}")
-    if start not in STARTS:
-        sys.exit(f"{path}: the line '#  Start: ' must have one of {STARTS}")
-    return [Test(path.stem if tier == tiers[0] else f"{path.stem}.{tier}", path, tier, needs, start)
+    if header.get("Start", "alone") != "alone":
+        sys.exit(f"{path}: the line '#  Start: ' can only say 'alone'")
+    return [Test(path.stem if tier == tiers[0] else f"{path.stem}.{tier}", path, tier, needs, alone)
             for tier in tiers]
 
 
@@ -102,7 +110,8 @@ def select(tiers: list[str], pattern: str) -> list[Test]:
     if not tests:
         hints = "".join(f"\n  {test.name} is in make test-{test.tier}" for test in named)
         sys.exit(f"no test of {', '.join(tiers)} matches '{pattern}'{hints}")
-    return sorted(tests, key=lambda test: STARTS.index(test.start))
+    wall_s = {name: cost.wall_s for name, cost in timing.read_costs(TIMES).items()}
+    return sorted(tests, key=lambda test: (not test.alone, -wall_s.get(test.name, math.inf)))
 
 
 @functools.cache
@@ -224,7 +233,8 @@ class Run:
         totals.passed += passed
         totals.failed += failed
         totals.skips += skips + [f"{self.test.name}: see {self.log}"] * (skipped - len(skips))
-        print(f"{word:7} {self.test.name:22} {time.monotonic() - self.began:4.0f} s, "
+        cost = totals.costs[self.test.name] = timing.Cost(time.monotonic() - self.began, cpu_s)
+        print(f"{word:7} {self.test.name:22} {cost.wall_s:4.0f} s, "
               f"CPU {cpu_s:4.0f} s  {text}", flush=True)
 
     def clean_up(self) -> None:
@@ -249,9 +259,11 @@ def run_all(tests: list[Test], options: argparse.Namespace, totals: Totals) -> N
     logs.mkdir(parents=True, exist_ok=True)
     silent_s = SILENT_TIMEOUTS * float(os.environ["TEST_TIMEOUT"])
     running: list[Run] = []
+    processors = timing.Processors()
+    limits = [max(options.jobs or jobs * len(processors.names), 1) for jobs in (MIN_JOBS, MAX_JOBS)]
 
-    def wait_for_fewer_than(limit: int) -> None:
-        while len(running) >= limit:
+    def wait_for_fewer_than(limit: int, limit_if_idle: int = 1) -> None:
+        while len(running) >= (limit_if_idle if processors.were_idle() else limit):
             time.sleep(0.05)
             for run in list(running):
                 if (cpu_s := run.poll(silent_s)) is not None:
@@ -266,7 +278,7 @@ def run_all(tests: list[Test], options: argparse.Namespace, totals: Totals) -> N
                 totals.skips.append(f"{test.name}: {', '.join(reasons)}")
                 continue
             running.append(Run(test, build, logs))
-            wait_for_fewer_than(1 if test.start == "alone" else max(options.jobs, 1))
+            wait_for_fewer_than(*([1] if test.alone else limits))
         wait_for_fewer_than(1)
     finally:
         for run in running:
@@ -279,8 +291,8 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("tiers", nargs="+", choices=(*TIERS, "all"))
     parser.add_argument("--only", default="", metavar="REGEX",
                         help="run only the scripts with a matching name")
-    parser.add_argument("--jobs", type=int, default=2 * len(os.sched_getaffinity(0)),
-                        help="scripts at a time (two for each processor: most of them wait)")
+    parser.add_argument("--jobs", type=int,
+                        help=f"scripts at a time ({MIN_JOBS} to {MAX_JOBS} for each processor)")
     parser.add_argument("--build", type=Path, default=".build/release")
     parser.add_argument("--asan", type=Path, default=".build/asan")
     parser.add_argument("--packages", action="store_true",
@@ -305,6 +317,11 @@ def main() -> int:
             signal.signal(number, lambda number, _: sys.exit(128 + number))
     totals = Totals()
     run_all(tests, options, totals)
+    recorded = options.build / TIMES.name
+    timing.write_costs(recorded, (timing.read_costs(recorded) or timing.read_costs(TIMES))
+                       | totals.costs)
+    if len(totals.costs) > 1:
+        timing.print_largest(totals.costs)
     for failure in totals.failures:
         print("FAILED ", failure)
     for skip in totals.skips:

@@ -17,7 +17,6 @@
 #
 #  Tier: system
 #  Needs: mount
-#  Start: first
 
 # Programs print numbers that become variables.
 # shellcheck disable=SC2154

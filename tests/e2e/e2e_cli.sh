@@ -5,7 +5,6 @@
 #    STINT_BIN    directory of the programs                   (.build/release)
 #
 #  Tier: main sanitize
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -16,7 +16,6 @@
 #
 #  Tier: clients
 #  Needs: cluster nginx curl python3-boto3 nodejs npm registry
-#  Start: first
 
 # tests/e2e/scene.sh and cluster_scene.sh assign variables that are used here.
 # shellcheck disable=SC2154

@@ -6,7 +6,6 @@
 #    SEED         repeats the words of the input
 #
 #  Tier: main
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

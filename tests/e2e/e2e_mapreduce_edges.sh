@@ -5,7 +5,6 @@
 #    STINT_BIN    directory of the programs                 (.build/release)
 #
 #  Tier: system
-#  Start: first
 
 # Programs of steps expand their own variables.
 # shellcheck disable=SC2016

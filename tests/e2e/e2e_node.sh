@@ -12,7 +12,6 @@
 #
 #  Tier: clients
 #  Needs: nodejs npm node-typescript node-tweetnacl esbuild tzdata registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -8,7 +8,6 @@
 #
 #  Tier: clients
 #  Needs: chromium chromium-driver python3-zmq python3-msgpack curl nodejs npm registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -7,7 +7,6 @@
 #
 #  Tier: clients
 #  Needs: python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib python3-cloudpickle python3-gevent python3-eventlet python3-hypothesis python3-pydantic python3-dev curl nodejs git tzdata registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -12,7 +12,6 @@
 #
 #  Tier: clients
 #  Needs: cluster git curl nodejs python3-zmq python3-msgpack python3-boto3
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

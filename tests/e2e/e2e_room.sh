@@ -9,7 +9,6 @@
 #
 #  Tier: system
 #  Needs: cluster root mounts mount
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

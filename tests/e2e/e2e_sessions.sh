@@ -33,7 +33,6 @@
 #
 #  Tier: clients
 #  Needs: curl jq ruby python3-zmq python3-msgpack python3-dev tzdata registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

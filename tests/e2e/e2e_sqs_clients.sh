@@ -17,7 +17,6 @@
 #
 #  Tier: clients
 #  Needs: python3-boto3 python3-celery python3-pycurl awscli php-cli php-curl php-symfony-amazon-sqs-messenger php-symfony-event-dispatcher nodejs npm registry
-#  Start: first
 
 # tests/e2e/scene.sh and tests/sqs/door.sh assign variables that are used here.
 # shellcheck disable=SC2154

@@ -6,7 +6,6 @@
 #
 #  Tier: main
 #  Needs: tzdata
-#  Start: first
 
 # The programs of the tasks expand their own variables.
 # shellcheck disable=SC2016

@@ -8,7 +8,6 @@
 #
 #  Tier: system
 #  Needs: root mounts cluster mount e2fsprogs xfsprogs btrfs-progs
-#  Start: first
 
 set -uo pipefail
 #  Mounts and their loop devices end with this namespace, also if the script is killed

@@ -12,7 +12,6 @@
 #
 #  Tier: clients
 #  Needs: curl netbase golang-go ruby ruby-ffi-rzmq ruby-msgpack php-cli php-curl php-zmq php-msgpack default-jdk-headless libjeromq-java libmsgpack-java perl libzmq-ffi-perl libdata-messagepack-perl lua5.4 lua-socket cargo librust-zmq-dev librust-rmp-dev
-#  Start: first
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154

@@ -6,7 +6,6 @@
 #
 #  Tier: system
 #  Needs: curl iproute2 prometheus
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -3,6 +3,5 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: sanitize
-#  Start: first
 
 FUZZ=${ONLY:-} SEED=${SEED:-1} REPEATABLE=yes TOGETHER=1 exec "$(dirname "$0")/fuzz.sh" .build/fuzz

@@ -9,7 +9,6 @@
 #  compiled again.
 #
 #  Tier: source
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

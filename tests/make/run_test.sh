@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh run_test
 unset CI KEEP
 mkdir -p "$home/.build/release"
-cp --parents tests/{run.sh,run.py,tools.sh,e2e/scene.sh} "$home"
+cp --parents tests/{run.sh,run.py,timing.py,tools.sh,e2e/scene.sh} "$home"
 ln -s "$bin"/stint{,-broker,-worker} "$home/.build/release"
 cd "$home" || exit
 
@@ -58,7 +58,19 @@ printf '#  Tier: platforms\nmkdir busy && sleep 0.2 && rmdir busy\n' |
 says 'large_1 is in make test-platforms' tests/run.sh all --only large || fail '"all" has the platforms'
 says '^2 passed, 0 failed' tests/run.sh platforms --jobs 2 || fail "platforms: $(cat said)"
 
+#  Scripts start in the order of the table, after those that it lacks, and their times are recorded
+for name in a_short b_long c_new; do
+    printf '#  Tier: system\necho %s >> order\n' $name > tests/e2e/$name.sh
+done
+echo '"$PYTHON" -c "while __import__(\"time\").process_time() < 1: pass"' >> tests/e2e/a_short.sh
+printf 'a_short 9 500\nb_long 10 0\n' > tests/times.table
+tests/run.sh system --jobs 1 > said || fail "the order: $(cat said)"
+[ "$(xargs < order)" = 'c_new b_long a_short' ] || fail "the scripts start as $(xargs < order)"
+grep -A 1 'most processor time' said | grep -q ' s  a_short$' || fail "the largest: $(cat said)"
+grep -qE '^a_short +[1-9][0-9]* +[1-9]$' .build/release/times.table || fail 'no times are recorded'
+grep -q '^e2e_one ' .build/release/times.table || fail 'the times of other tiers are lost'
+
 : > tests/e2e/e2e_two.sh
 says 'e2e_two.sh: .*Tier' tests/run.sh main || fail 'a script without a tier is ignored'
 
-echo 'counts, skips, hangs, dead processes, the environment and the clean-up'
+echo 'counts, skips, hangs, dead processes, the order, the environment and the clean-up'

@@ -7,7 +7,6 @@
 #
 #  Tier: clients
 #  Needs: history git cluster curl python3-boto3 python3-jsonschema openapi-specification
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -10,7 +10,6 @@
 #
 #  Tier: clients
 #  Needs: history git cluster curl jq ruby python3-zmq python3-msgpack tzdata
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

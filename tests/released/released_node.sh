@@ -6,7 +6,6 @@
 #
 #  Tier: clients
 #  Needs: history git nodejs npm node-typescript node-tweetnacl esbuild tzdata registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

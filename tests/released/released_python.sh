@@ -8,7 +8,6 @@
 #  Tier: clients
 #  Needs: history git python3-zmq python3-msgpack python3-pip python3-pytest python3-joblib
 #  Needs: python3-cloudpickle python3-celery python3-redis redis-server nodejs tzdata
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

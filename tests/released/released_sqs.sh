@@ -8,7 +8,6 @@
 #  Needs: history git cluster curl openssl python3-boto3 python3-zmq python3-celery python3-pycurl
 #  Needs: awscli php-cli php-curl php-symfony-amazon-sqs-messenger php-symfony-event-dispatcher
 #  Needs: nodejs npm registry
-#  Start: first
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

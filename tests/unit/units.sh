@@ -6,6 +6,5 @@
 #
 #  Tier: main sanitize
 #  Needs: tzdata
-#  Start: first
 
 exec "${STINT_BIN:-.build/release}/check" --filter "${ONLY:-*}"
