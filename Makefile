@@ -38,6 +38,8 @@
 #  Missing Debian packages are listed and then installed, with sudo if necessary;
 #  PACKAGES= installs nothing. RAFT=no builds a single broker, without libraft.
 #  Without lowdown, only the man pages of the C library are built.
+#  ccache and the linters keep their results in ~/.cache/stint-build, which you may delete at any
+#  time; BUILD_CACHE=folder chooses another, and BUILD_CACHE= none.
 
 #  Other software also exports MODE and B, so the environment can only choose one of the modes.
 MODES := release debug asan coverage fuzz tsan
@@ -51,6 +53,9 @@ Q := $(if $(filter-out 0,$(V)),,@)
 ifeq ($(MAKELEVEL),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || echo 2) --no-print-directory
 endif
+
+#  The search for built-in rules would take most of the time of a make that has nothing to do.
+MAKEFLAGS += --no-builtin-rules
 
 #  In "make clean all", the build must wait for the removal.
 ifneq ($(filter clean,$(MAKECMDGOALS)),)
@@ -200,7 +205,6 @@ $(B)/stint: $(B)/client/cli/main.o $(B)/client.a $(B)/libstint.a $(B)/lazy.a
 $(B)/stint: private LIB_LIBS = -Wl,--exclude-libs,lazy.a $(shell pkg-config --libs libsodium)
 $(B)/stint-web: $(WEB) $(B)/client.a $(B)/libstint.a
 $(B)/stint-web: EXTRA = -lmicrohttpd -ljansson
-$(B)/client/web/web_page.o: $(wildcard client/web/page/*)
 $(B)/stint-door: $(DOOR) $(B)/client.a $(B)/libstint.a
 $(B)/stint-door: EXTRA = $(DOOR_LIBS)
 $(B)/stint-data: $(DATA) $(B)/libstint.a
@@ -279,10 +283,20 @@ $(T)/released/%: INCLUDES += $(USER_INCLUDES)
 $(FLAGS_STAMP):
 	@mkdir -p $(@D) && rm -f $(@D)/flags.* && touch $@
 
+#  Objects do not name the folder of their clone, so that other clones find them in the cache.
+#  ccache needs the system's headers in the dependency file; they would only slow make down.
+CACHED := tests/cache.sh
+compile = $(CACHED) $(CC) $(COMPILE) -fdebug-prefix-map="$$PWD"=. -MD -MP -MF $@.all -c -o $@ $1 && \
+          sed -E 's,(^| )/usr/(include|lib)/[^ ]*,,g; /^ \\$$/d' $@.all > $(basename $@).d
+
+#  The assembler includes the files of the page, so neither the compiler nor ccache sees them.
+$(B)/client/web/web_page.o: $(wildcard client/web/page/*)
+$(B)/client/web/web_page.o: CACHED :=
+
 SOURCE = $<
 $(B)/%.o: %.c $(FLAGS_STAMP) | $(B)/raft
 	@mkdir -p $(@D) && echo "  cc    $<"
-	$(Q)$(CC) $(COMPILE) $(patsubst %.gch,-include %,$(filter %.gch,$^)) -MMD -MP -c -o $@ $(SOURCE)
+	$(Q)$(call compile,$(patsubst %.gch,-include %,$(filter %.gch,$^)) $(SOURCE))
 
 #  Parsing the state of the core is much of the work in these folders, so each has it as a
 #  precompiled header, with the flags of its objects. gcc ignores such a header if another version
@@ -292,7 +306,7 @@ $(foreach folder,$(PRECOMPILED),$(eval $(call below,$(folder)): $(B)/$(folder)/p
 
 $(B)/%/precompiled.h.gch: broker/core/state/state.h $(FLAGS_STAMP) | $(B)/raft
 	@mkdir -p $(@D) && echo "  pch   $*" && echo '#include "$<"' > $(basename $@)
-	$(Q)$(CC) $(COMPILE) -MMD -MP -c -o $@ $(basename $@)
+	$(Q)$(call compile,$(basename $@))
 
 #  This file says whether the build uses libraft, "yes" or "no". Only RAFT=no turns a yes into a
 #  no, so that a build does not lose its clusters under sudo, with another PKG_CONFIG_PATH.
@@ -323,7 +337,7 @@ TIERS_test-all := $(TIERS_test) $(TIERS_test-long)
 TEST_GOALS := test test-long test-all test-platforms $(TIERS_test-all:%=test-%)
 TIERS := $(foreach goal,$(filter $(TEST_GOALS),$(GOALS)),$(or $(TIERS_$(goal)),$(goal:test-%=%)))
 for_goals = $(if $(filter $2,$(GOALS) $(TIERS:%=test-%)),$1)
-PACKAGES := build man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb dist html valgrind,$(GOALS)) \
+PACKAGES := build cache man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb dist html valgrind,$(GOALS)) \
             $(call for_goals,test,$(TEST_GOALS) soak proof check links) \
             $(call for_goals,unit,test-main test-system test-sanitize %coverage check %/check \
                                   objects warnings tidy lint proof) \
@@ -392,7 +406,7 @@ guards: C_FILES += $(SCRIPTS)
 sim: $(B)/sim
 	@$(B)/sim $(if $(SEED),--seed $(SEED)) --seconds $(or $(SIM_SECONDS),20)
 
-PLANT = CC='$(CC)' COMPILE='$(COMPILE)' LINK='$(LINK)' LIBS='$(LIB_LIBS)' \
+PLANT = CC='$(CACHED) $(CC)' COMPILE='$(COMPILE)' LINK='$(LINK)' LIBS='$(LIB_LIBS)' \
         OBJECTS='$(SIM) $(PURE)'
 
 mutants: $(B)/sim

@@ -14,8 +14,8 @@
 #  Debian, a "language" must be Debian's own, which finds the packaged modules (see tools.sh).
 #  Test scripts name their packages themselves; these have the set "-".
 #
-#  Outside Debian, the script only lists what is missing. A missing libraft or lowdown is no
-#  error, because the programs can be built without them.
+#  Outside Debian, the script only lists what is missing. A missing libraft, ccache or lowdown
+#  is no error, because the programs can be built without them.
 
 set -eu
 
@@ -41,6 +41,7 @@ build     liblzma-dev      module   liblzma
 build     libzstd-dev      module   libzstd
 build     libcurl4-openssl-dev module libcurl
 build     libexpat1-dev    module   expat
+cache     ccache           program  ccache
 man       lowdown          program  lowdown
 html      lowdown          program  lowdown
 html      mandoc           program  mandoc
@@ -197,7 +198,7 @@ give_up ()
     echo "$absent" | awk '{ sub (/module|atleast/, "pkg-config", $2); sub (/=/, " >= ", $3)
                             printf "    %-24s %s %s\n", $1, $2, $3 }'
     echo "stint: $1"
-    case $wanted in '' | 'lowdown ') exit 0 ;; esac
+    case $wanted in '' | 'ccache ' | 'lowdown ' | 'ccache lowdown ') exit 0 ;; esac
     exit 1
 }
 

@@ -4,4 +4,8 @@
 
 cd "$(dirname "$0")/.." || exit
 . tests/tools.sh
+
+#  Each script has a home directory of its own, but shares the user's cache.
+BUILD_CACHE=$(tests/cache.sh --folder)
+export BUILD_CACHE
 exec "$PYTHON" tests/run.py "$@"

@@ -19,6 +19,7 @@ build ()
     cmake -S "$folder/sources/$1" -B "$objects" -Wno-dev -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
         -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR="$machine" -DCMAKE_SYSROOT="$root" \
         -DCMAKE_FIND_ROOT_PATH_MODE_{LIBRARY,INCLUDE,PACKAGE}=ONLY -DCMAKE_SKIP_RPATH=ON \
+        -DCMAKE_{C,CXX}_COMPILER_LAUNCHER="$PWD/tests/cache.sh" \
         -DCMAKE_INSTALL_PREFIX=/usr -DCMAKE_INSTALL_LIBDIR=lib "${@:2}"
     cmake --build "$objects"
     DESTDIR=$root cmake --install "$objects"

@@ -3,7 +3,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: source
-#  Needs: cluster
+#  Needs: cluster ccache
 #  shellcheck disable=SC2016
 
 set -uo pipefail
@@ -55,6 +55,29 @@ build .build/release/common/proto/stint_sum.o
 make -C "$copy" PACKAGES= clean .build/release/common/proto/stint_sum.o > "$home/make.log" 2>&1
 [ -e "$copy/.build/release/common/proto/stint_sum.o" ] || fail 'make clean removes what the next goal builds'
 
+#  Another clone takes its objects from the cache, unless a file that they were made of has changed
+export BUILD_CACHE="$home/the cache" CPPFLAGS="-isystem $home/mocks -include system.h"
+: > "$home/mocks/system.h"
+page=.build/release/client/web/web_page.o sum=.build/release/common/proto/stint_sum.o
+for name in first second; do
+    mv "$copy" "$home/$name"
+    copy=$home/$name
+    echo "//  the $name page" >> "$(find "$copy/client/web/page" -name '*.js' | sort | head -n 1)"
+    build clean
+    build $sum
+    build $page
+    grep -q "the $name page" "$copy/$page" || fail 'the cache has an outdated page'
+done
+says '^direct_cache_hit.1$' ccache -d "$BUILD_CACHE/ccache" --print-stats || fail 'another clone compiles again'
+for folder in '' /dev/null/cache; do
+    rm "$copy/$sum"
+    BUILD_CACHE=$folder build $sum
+done
+rm "$copy/$sum"
+echo '#error the header was read' > "$home/mocks/system.h"
+says 'the header was read' make -C "$copy" PACKAGES= $sum || fail "the cache ignores the system's headers"
+unset CPPFLAGS
+
 #  make must not ask pkg-config before the packages are installed: it would keep the empty answer.
 #  The installation fails here, and -k makes all targets that do not wait for it.
 printf '#!/bin/sh\necho "$*" >> "$0.asked"\n' > "$home/mocks/pkg-config"
@@ -66,4 +89,4 @@ for goal in demo test-all lint planted; do
     [ ! -e "$home/mocks/pkg-config.asked" ] || fail "make $goal asks pkg-config before the installation"
 done
 
-echo 'comments and flags of the Makefile, a broker without libraft, packages before pkg-config'
+echo 'comments and flags of the Makefile, a broker without libraft, the cache, packages before pkg-config'

@@ -37,6 +37,7 @@ mock dpkg-query 'touch "$0.asked"'
 #  Outside Debian
 installs build 1 'libczmq-dev  *pkg-config libczmq'
 installs deb 1 'there is no apt-get here'
+installs cache 0 'ccache  *program ccache'
 installs man 0 'lowdown  *program lowdown'
 installs raft 0 'libraft-dev  *pkg-config raft >= '
 [ ! -e "$machine/dpkg-query.asked" ] || fail 'dpkg is asked outside Debian'

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh run_test
 unset CI KEEP
 mkdir -p "$home/.build/release"
-cp --parents tests/{run.sh,run.py,timing.py,tools.sh,e2e/scene.sh} "$home"
+cp --parents tests/{run.sh,run.py,timing.py,cache.sh,tools.sh,e2e/scene.sh} "$home"
 ln -s "$bin"/stint{,-broker,-worker} "$home/.build/release"
 cd "$home" || exit
 

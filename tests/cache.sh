@@ -1,0 +1,28 @@
+#!/bin/sh
+#  Runs a compiler through ccache, in the cache that all clones and their linters share.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#  usage: tests/cache.sh COMPILER ARGUMENT...
+#         tests/cache.sh --folder       prints the folder of the cache, or nothing if there is none
+#
+#    BUILD_CACHE    the folder; if empty, there is no cache     (~/.cache/stint-build)
+#
+#  The folder may be deleted at any time. It is used only if it is the user's own and writable, so
+#  that sudo leaves no files of root in it. Without a cache or ccache, the compiler runs directly.
+
+folder=${BUILD_CACHE-${XDG_CACHE_HOME:-$HOME/.cache}/stint-build}
+[ -d "$folder" ] || mkdir -p "$folder" 2> /dev/null
+[ -d "$folder" ] && [ -O "$folder" ] && [ -w "$folder" ] || folder=''
+
+if [ "$1" = --folder ]; then
+    [ -z "$folder" ] || realpath -m "$folder"
+    exit
+fi
+[ -n "$folder" ] && command -v ccache > /dev/null || exec "$@"
+
+#  Precompiled headers need this sloppiness, and no source uses __DATE__ or __TIME__.
+export CCACHE_DIR="$folder/ccache" CCACHE_SLOPPINESS=pch_defines,time_macros
+
+#  With -MD the compiler lists all headers, also the system's, which saves ccache a preprocessor run.
+case " $* " in *' -MD '*) export CCACHE_DEPEND=1 ;; esac
+exec ccache "$@"
