@@ -338,7 +338,7 @@ TEST_GOALS := test test-long test-all test-platforms $(TIERS_test-all:%=test-%)
 TIERS := $(foreach goal,$(filter $(TEST_GOALS),$(GOALS)),$(or $(TIERS_$(goal)),$(goal:test-%=%)))
 for_goals = $(if $(filter $2,$(GOALS) $(TIERS:%=test-%)),$1)
 PACKAGES := build cache man $(if $(filter no,$(RAFT)),,raft) $(filter demo deb dist html valgrind,$(GOALS)) \
-            $(call for_goals,test,$(TEST_GOALS) soak proof check links) \
+            $(call for_goals,test,$(TEST_GOALS) soak proof check links lint tidy) \
             $(call for_goals,unit,test-main test-system test-sanitize %coverage check %/check \
                                   objects warnings tidy lint proof) \
             $(call for_goals,check,check warnings tidy cppcheck format%) \
@@ -441,8 +441,10 @@ links: | packages
 	@tests/lint/links.py $(MARKDOWN) tests/sim/*.c && echo '$@: ok'
 
 #  The usual linters, on new files only; make check looks at all files in C.
+LINT = . tests/tools.sh && COMPILE='$(COMPILE) $(USER_INCLUDES)' "$$PYTHON" tests/lint/lint.py
+
 lint: | $(B)/raft
-	@COMPILE='$(COMPILE) $(USER_INCLUDES)' tests/lint/lint.sh
+	@$(LINT)
 
 #  Both compilers, each in a folder of its own, with every warning an error.
 warnings: | packages
@@ -452,26 +454,21 @@ warnings: | packages
 
 objects: $(SOURCES:%.c=$(B)/%.o)
 
-#  A file is looked at again when it, a header of it or the list of checks has changed.
-tidy: warnings
-	@$(MAKE) B=.build/clang CC=clang tidied && echo 'tidy: ok'
+tidy: | $(B)/raft
+	@$(LINT) $(SOURCES) && echo 'tidy: ok'
 
-tidied: $(SOURCES:%.c=$(B)/%.tidy)
-
-$(B)/%.tidy: $(B)/%.o .clang-tidy
-	@echo "  tidy  $*.c"
-	$(Q)clang-tidy --quiet $*.c -- $(COMPILE) > $@.log 2>&1 || { cat $@.log; exit 1; }
-	@touch $@
+#  cppcheck has stamps of its own, which get a folder for each version and set of options.
+CPPCHECK = cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
+    --enable=warning,performance,portability \
+    --suppress=missingIncludeSystem --suppress=normalCheckLevelMaxBranches \
+    '-DTest(suite,name,...)=void suite\#\#_\#\#name (void)' '-DTestSuite(...)=struct s' \
+    --include="/usr/include/$$($(CC) -print-multiarch)/sys/queue.h" \
+    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 $(INCLUDES) $(USER_INCLUDES)
 
 cppcheck: | packages
-	@mkdir -p .build/cppcheck
-	@cppcheck -j $$(nproc) --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
-	    --enable=warning,performance,portability --cppcheck-build-dir=.build/cppcheck \
-	    --suppress=missingIncludeSystem --suppress=normalCheckLevelMaxBranches \
-	    '-DTest(suite,name,...)=void suite##_##name (void)' '-DTestSuite(...)=struct s' \
-	    --include="/usr/include/$$($(CC) -print-multiarch)/sys/queue.h" \
-	    -D_GNU_SOURCE -DRAFT_VERSION_NUMBER=2200 $(INCLUDES) $(USER_INCLUDES) $(SOURCES) \
-	    && echo 'cppcheck: ok'
+	@cache=$$(tests/cache.sh --folder); sum=$$({ cppcheck --version; echo $(CPPCHECK); } | cksum); \
+	stamps=$${cache:-.build}/cppcheck/$${sum% *}; mkdir -p "$$stamps" && \
+	flock "$$stamps" $(CPPCHECK) -j $$(nproc) --cppcheck-build-dir="$$stamps" $(SOURCES) && echo 'cppcheck: ok'
 
 #  The counts of earlier runs are removed first, so that the table shows this run's.
 coverage:
@@ -641,5 +638,5 @@ help:
 .DELETE_ON_ERROR:
 .PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh sanitized check $(HOUSE) \
         tables calls format format-check lint warnings objects \
-        tidy tidied cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
+        tidy cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
         compare install uninstall deb dist html clean help
