@@ -13,6 +13,7 @@
 #    make sim            simulate clusters from random seeds; SEED=n, SIM_SECONDS=n
 #    make mutants        check that the simulator detects planted bugs; MUTANT=name
 #    make proof          run all tests that try to lose a task, for an hour or SECONDS=n
+#    make release-check  run all checks of a release that have not passed on this commit, as root
 #    make demo           count words while workers and the broker are killed
 #    make bench          measure throughput and latency; PEERS=yes: of other queues too
 #    make soak           overload the broker and send it hostile input, 10 minutes or SECONDS=n
@@ -381,6 +382,9 @@ sanitized: | packages
 test-fresh:
 	@tests/make/fresh.sh $(SYSTEMS)
 
+release-check:
+	@tests/make/release.sh
+
 check: $(HOUSE) format-check warnings tidy cppcheck
 	@echo 'check: ok'
 
@@ -636,7 +640,7 @@ help:
 
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
-.PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh sanitized check $(HOUSE) \
+.PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh release-check sanitized check $(HOUSE) \
         tables calls format format-check lint warnings objects \
         tidy cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
         compare install uninstall deb dist html clean help
