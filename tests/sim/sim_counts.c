@@ -11,27 +11,27 @@ static const char *const s_rares [] = {
 #define TEXT(name, text) text,
     SIM_RARE (TEXT)};
 
-sim_kind_t
-sim_kind (const char *promise)
+sim_damage_t
+sim_damage (const char *rule)
 {
     static const struct {
-        char promise [4];
-        sim_kind_t kind;
-    } kinds [] = {{"S1", SIM_LOST},    {"S5", SIM_LOST},    {"S3", SIM_DOUBLED},
-                  {"S4", SIM_DOUBLED}, {"S2", SIM_CORRUPT}, {"S14", SIM_CORRUPT},
-                  {"S15", SIM_CORRUPT}};
-    for (size_t index = 0; index < sizeof kinds / sizeof kinds [0]; index++) {
-        if (strcmp (kinds [index].promise, promise) == 0)
-            return kinds [index].kind;
+        char rule [4];
+        sim_damage_t damage;
+    } damages [] = {{"S1", SIM_LOST},    {"S5", SIM_LOST},    {"S3", SIM_DOUBLED},
+                    {"S4", SIM_DOUBLED}, {"S2", SIM_CORRUPT}, {"S14", SIM_CORRUPT},
+                    {"S15", SIM_CORRUPT}};
+    for (size_t index = 0; index < sizeof damages / sizeof damages [0]; index++) {
+        if (strcmp (damages [index].rule, rule) == 0)
+            return damages [index].damage;
     }
     return SIM_OTHERWISE;
 }
 
 const char *
-sim_kind_name (sim_kind_t kind)
+sim_damage_name (sim_damage_t damage)
 {
     static const char *const names [] = {"lost", "doubled", "corrupted", "otherwise"};
-    return names [kind];
+    return names [damage];
 }
 
 void

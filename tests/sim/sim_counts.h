@@ -14,7 +14,7 @@ typedef enum {
     SIM_RARE (SIM_RARE_NAME) RARE_COUNT
 } sim_rare_t;
 
-//  The kind of damage that occurs when the broker breaks one of its guarantees. Each
+//  The damage that occurs when the broker breaks one of its guarantees. Each
 //  check names its guarantee by a letter and a number, such as S1 (sim_check).
 
 typedef enum {
@@ -22,13 +22,13 @@ typedef enum {
     SIM_DOUBLED,    //  S3, S4: one push made two tasks, or one task has two results
     SIM_CORRUPT,    //  S2, S14, S15: undetected damage of bytes or tables
     SIM_OTHERWISE,  //  Any other promise, hangs and crashes
-    SIM_KINDS
-} sim_kind_t;
+    SIM_DAMAGES
+} sim_damage_t;
 
-//  sim_kind returns the kind of damage that a broken guarantee causes, and sim_kind_name
-//  the name of this kind.
-sim_kind_t sim_kind (const char *promise);
-const char *sim_kind_name (sim_kind_t kind);
+//  sim_damage returns the damage that a broken guarantee causes, and sim_damage_name
+//  the name of this damage.
+sim_damage_t sim_damage (const char *rule);
+const char *sim_damage_name (sim_damage_t damage);
 
 //  Number of events in all simulated worlds together.
 
@@ -45,7 +45,7 @@ typedef struct {
     uint64_t ended;       //  Tasks whose end was reported to a client
     uint64_t given;       //  Attempts sent to workers
     uint64_t damaged;     //  Recoveries with damaged blocks
-    uint64_t broken [SIM_KINDS];
+    uint64_t broken [SIM_DAMAGES];
     uint64_t rare [RARE_COUNT];
 } sim_counts_t;
 

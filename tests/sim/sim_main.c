@@ -65,7 +65,7 @@ static void
 s_caught (const char *promise, const char *text, const char *file, unsigned line)
 {
     s_world->promise = promise;
-    s_world->counts.broken [sim_kind (promise)]++;
+    s_world->counts.broken [sim_damage (promise)]++;
     snprintf (s_world->fault, sizeof s_world->fault, "%s (%s:%u)", text, file, line);
     siglongjmp (s_guard, 1);
 }
@@ -154,7 +154,7 @@ s_repeats (sim_t *world, const sim_plan_t *plan)
         well = false;
     }
     if (!well)
-        world->counts.broken [sim_kind (world->promise)]++;
+        world->counts.broken [sim_damage (world->promise)]++;
     return well;
 }
 
@@ -402,7 +402,7 @@ main (int argc, char **argv)
     if (!options.mutant)
         return s_judge (&options, &sum, s_clock () - began);
     if (sum.failed)
-        printf ("%lu %s %s %s\n", sum.counts.worlds, sim_kind_name (sim_kind (sum.promise)),
-                sum.promise, sum.fault);
+        printf ("%lu %s %s %s\n", sum.counts.worlds,
+                sim_damage_name (sim_damage (sum.promise)), sum.promise, sum.fault);
     return sum.failed ? 1 : 0;
 }
