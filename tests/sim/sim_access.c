@@ -95,7 +95,7 @@ s_apply (s_world_t *self, s_machine_t *machine, uint64_t until)
         uint64_t number = ++machine->applied;
         const char *fault = core_replay (machine->core, number,
                                          stint_writer_bytes (&self->blocks [number]));
-        sim_check (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
+        sim_audit (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
     }
 }
 
@@ -171,7 +171,7 @@ s_elect (s_world_t *self, uint32_t index)
     s_depose (self);
     s_apply (self, machine, self->last);
     const char *fault = core_recovered (machine->core, self->now, ++self->epoch);
-    sim_check (self->sim, !fault, "S14", "a leader cannot begin: %s", fault);
+    sim_audit (self->sim, !fault, "S14", "a leader cannot begin: %s", fault);
     const stint_clocks_t clocks = {1, self->now, self->now};
     own_clock_tell (machine->core, self->now, &clocks);
     self->leader = index;
@@ -288,9 +288,9 @@ s_check_folder (const s_world_t *self, uint32_t index)
 {
     for (uint32_t name = 0; name < NAMES; name++) {
         const s_file_t *file = &self->machines [index].files [name];
-        sim_check (self->sim, !self->confirmed [file->half], "K1",
-                   "machine %u accepts half %u again, which was revoked", index,
-                   file->half);
+        sim_promise (self->sim, !self->confirmed [file->half], "K1",
+                     "machine %u accepts half %u again, which was revoked", index,
+                     file->half);
     }
 }
 
@@ -421,10 +421,10 @@ s_settle (s_world_t *self, const char *promise)
     }
     for (uint32_t name = 0; name < NAMES; name++) {
         for (uint32_t index = 1; index < MACHINES; index++)
-            sim_check (self->sim,
-                       s_is_same (&self->machines [0].files [name],
-                                  &self->machines [index].files [name]),
-                       promise, "machines 0 and %u have another key %u", index, name);
+            sim_promise (self->sim,
+                         s_is_same (&self->machines [0].files [name],
+                                    &self->machines [index].files [name]),
+                         promise, "machines 0 and %u have another key %u", index, name);
     }
 }
 
@@ -446,8 +446,8 @@ s_end (s_world_t *self)
         s_change (self, file, self->now + machine->skew, false);
         const s_file_t wanted = *file;
         s_settle (self, "K3");
-        sim_check (self->sim, s_is_same (file, &wanted), "K3",
-                   "a change of half %u was undone", wanted.half);
+        sim_promise (self->sim, s_is_same (file, &wanted), "K3",
+                     "a change of half %u was undone", wanted.half);
     }
 }
 

@@ -47,11 +47,11 @@ s_compare (sim_cluster_t *self)
     for (uint64_t number = first + 1; number <= other->durable; number++) {
         const node_block_t *one = sim_cluster_block (kept, number);
         const node_block_t *two = sim_cluster_block (other, number);
-        sim_check (self->sim,
-                   number <= kept->durable && one->size == two->size
-                       && memcmp (one->data, two->data, one->size) == 0,
-                   "A1", "%s is told to delete block %lu, which %s lacks", other->address,
-                   number, kept->address);
+        sim_promise (self->sim,
+                     number <= kept->durable && one->size == two->size
+                         && memcmp (one->data, two->data, one->size) == 0,
+                     "A1", "%s is told to delete block %lu, which %s lacks", other->address,
+                     number, kept->address);
     }
 }
 
@@ -115,8 +115,8 @@ s_lose (sim_cluster_t *self)
     sim_seen (self->sim, RARE_CLUSTER_SURVIVED);
     int64_t until = self->now + SURVIVED_US;
     for (uint64_t wanted = self->known + BLOCKS; self->known < wanted;) {
-        sim_check (self->sim, self->now < until, "A2",
-                   "the cluster does not survive the loss of %u more brokers", spare);
+        sim_promise (self->sim, self->now < until, "A2",
+                     "the cluster does not survive the loss of %u more brokers", spare);
         s_yield (self);
         sim_cluster_step (self);
     }

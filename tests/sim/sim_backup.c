@@ -52,7 +52,7 @@ s_read (store_t *store, uint64_t number, size_t offset, size_t size)
     sim_t *sim = store->sim;
     sim_disk_t *disk = &sim->disk;
     stint_bytes_t none = {NULL, 0};
-    sim_check (sim, number > disk->trimmed && number <= disk->confirmed, "S5",
+    sim_audit (sim, number > disk->trimmed && number <= disk->confirmed, "S5",
                "block %lu is needed for a backup, and is not on the disk", number);
     stint_bytes_t block = sim_disk_read (disk, number);
     if (disk->unreadable || offset > block.size || size > block.size - offset)
@@ -199,8 +199,8 @@ s_complete (sim_t *self)
     uint8_t end [STINT_BACKUP_END];
     stint_backup_write_end (&s_copy.check, end);
     s_copy.complete = s_put ((stint_bytes_t){end, sizeof end});
-    sim_check (self, s_copy.complete && s_copy.check.complete, "S15",
-               "a backup of intact blocks is damaged: %s", s_copy.check.fault);
+    sim_promise (self, s_copy.complete && s_copy.check.complete, "S15",
+                 "a backup of intact blocks is damaged: %s", s_copy.check.fault);
     s_ask (self, "end", &answer);
     s_copy.id = 0;
     sim_seen (self, s_copy.reads > 1 ? RARE_BACKUP_PIECES : RARE_BACKUP);

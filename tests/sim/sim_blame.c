@@ -72,24 +72,24 @@ sim_blame_after (sim_t *self)
             continue;
         sim_resume_lost (self, task->id, s_held [index].fence, before);
         bool charged = task->blame > (before > 0 ? before : 1);
-        sim_check (self, !charged || others == 0, "S23",
-                   "task %lu is charged with a lost worker that had %u others", task->id,
-                   others);
-        sim_check (self, others != UINT32_MAX || task->blame == before, "S23",
-                   "task %lu is blamed for a restart of the broker", task->id);
-        sim_check (self, !s_held [index].draining || task->blame == before, "S23",
-                   "task %lu is blamed for an announced interruption", task->id);
+        sim_predict (self, !charged || others == 0, "S23",
+                     "task %lu is charged with a lost worker that had %u others", task->id,
+                     others);
+        sim_predict (self, others != UINT32_MAX || task->blame == before, "S23",
+                     "task %lu is blamed for a restart of the broker", task->id);
+        sim_predict (self, !s_held [index].draining || task->blame == before, "S23",
+                     "task %lu is blamed for an announced interruption", task->id);
         if (s_held [index].draining)
             sim_seen (self, RARE_INTERRUPTED);
-        sim_check (self, task->blame <= before + 1, "S23",
-                   "task %lu is charged with a lost worker twice", task->id);
+        sim_predict (self, task->blame <= before + 1, "S23",
+                     "task %lu is charged with a lost worker twice", task->id);
         if (task->state != STINT_DEAD)
             continue;
         const core_t *core = self->broker.core;
         uint64_t most = groups_settings (&core->groups, task->group).max_kills;
-        sim_check (self, charged && task->blame > most, "S23",
-                   "task %lu is dead after %u kills of %lu", task->id, task->blame - 1u,
-                   most);
+        sim_predict (self, charged && task->blame > most, "S23",
+                     "task %lu is dead after %u kills of %lu", task->id, task->blame - 1u,
+                     most);
         sim_seen (self, RARE_KILLED);
     }
     s_held_count = 0;
@@ -105,9 +105,9 @@ sim_blame_given (sim_t *self, const reply_t *reply)
     const session_t *session = &core->sessions.sessions.pool [reply->session];
     const task_t *first = &core->tasks.tasks.pool [session->held.head];
     bool trial = session->trial && first->fence == session->trial;
-    sim_check (self, !trial || session->held.count == 1, "S23",
-               "task %lu is given to a worker where task %lu is tried alone", reply->id,
-               first->id);
+    sim_predict (self, !trial || session->held.count == 1, "S23",
+                 "task %lu is given to a worker where task %lu is tried alone", reply->id,
+                 first->id);
     if (trial)
         sim_seen (self, RARE_TRIAL);
     if (sim_task (self, reply->id)->blame && !trial)

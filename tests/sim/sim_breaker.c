@@ -72,8 +72,8 @@ s_take_news (sim_t *self)
         sim_story (self, "broker", 0, "session %u, group %u: %s, for %ld ms", news.session,
                    news.group, news.why, news.hold_ms);
         if (news.hold_ms > 0)
-            sim_check (self, known->failed >= ENOUGH, "S26",
-                       "a worker is held back after %u failures", known->failed);
+            sim_predict (self, known->failed >= ENOUGH, "S26",
+                         "a worker is held back after %u failures", known->failed);
         if (news.hold_ms > 0)
             sim_seen (self, known->held_back ? RARE_HELD_LONGER : RARE_HELD_BACK);
         else if (strcmp (news.why, "it has finished a task successfully") == 0)
@@ -95,15 +95,15 @@ sim_breaker_given (sim_t *self, const reply_t *reply)
     s_known_t *known = s_of (self, reply->session, reply->group);
     if (!known->held_back)
         return;
-    sim_check (self, self->broker.now >= known->until, "S26",
-               "task %lu is given to a worker that is held back for %ld ms more", reply->id,
-               known->until - self->broker.now);
+    sim_predict (self, self->broker.now >= known->until, "S26",
+                 "task %lu is given to a worker that is held back for %ld ms more",
+                 reply->id, known->until - self->broker.now);
     const task_t *tasks = core->tasks.tasks.pool;
     uint32_t slot = core->sessions.sessions.pool [reply->session].held.head;
     for (; slot; slot = tasks [slot].node.next)
-        sim_check (self, !known->trial || tasks [slot].fence != known->trial, "S26",
-                   "task %lu is given to a worker that is tried with task %lu", reply->id,
-                   tasks [slot].id);
+        sim_predict (self, !known->trial || tasks [slot].fence != known->trial, "S26",
+                     "task %lu is given to a worker that is tried with task %lu", reply->id,
+                     tasks [slot].id);
     known->trial = reply->fence;
 }
 
@@ -116,8 +116,8 @@ sim_breaker_run (sim_t *self)
     const groups_t *groups = &self->broker.core->groups;
     for (uint32_t slot = 1; slot <= groups->groups.used; slot++) {
         const group_t *group = &groups->groups.pool [slot];
-        sim_check (self, group->held_back.count * 2 <= group->workers, "S26",
-                   "%s holds back %u of %u workers", group->name, group->held_back.count,
-                   group->workers);
+        sim_predict (self, group->held_back.count * 2 <= group->workers, "S26",
+                     "%s holds back %u of %u workers", group->name, group->held_back.count,
+                     group->workers);
     }
 }

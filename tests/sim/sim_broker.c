@@ -69,7 +69,7 @@ sim_broker_fetch (journal_place_t place, void *argument)
     stint_bytes_t bytes = journal_bytes (journal, place);
     if (bytes.data)
         return bytes;
-    sim_check (self, place.block > disk->trimmed && place.block <= disk->confirmed, "S5",
+    sim_audit (self, place.block > disk->trimmed && place.block <= disk->confirmed, "S5",
                "block %lu is needed and is not on the disk", place.block);
     stint_bytes_t block = sim_disk_read (disk, place.block);
     bool bad = disk->unreadable || disk->flipped == place.block;
@@ -77,10 +77,10 @@ sim_broker_fetch (journal_place_t place, void *argument)
         block = (stint_bytes_t){NULL, 0};
     self->counts.damaged += bad;
     const char *fault = journal_load (journal, place.block, block);
-    sim_check (self, !fault || bad, "S15", "block %lu is well and was refused: %s",
+    sim_audit (self, !fault || bad, "S15", "block %lu is well and was refused: %s",
                place.block, fault);
-    sim_check (self, fault || !bad, "S15", "block %lu is rotten, and was read",
-               place.block);
+    sim_promise (self, fault || !bad, "S15", "block %lu is rotten, and was read",
+                 place.block);
     if (fault) {
         sim_seen (self, disk->unreadable ? RARE_READ_ERROR : RARE_FLIP_READ);
         sim_story (self, "broker", 0, "block %lu: %s", place.block, fault);
@@ -99,7 +99,7 @@ sim_broker_peek (journal_place_t place, void *argument)
     static uint8_t bytes [RESERVED_RECORD_MAX + TASK_RECORD_PAYLOAD];
     sim_t *self = argument;
     sim_disk_t *disk = &self->disk;
-    sim_check (self, place.block > disk->trimmed && place.block <= disk->confirmed, "S5",
+    sim_audit (self, place.block > disk->trimmed && place.block <= disk->confirmed, "S5",
                "block %lu has a reserved key or a title, and is not on the disk",
                place.block);
     if (disk->unreadable)
@@ -223,7 +223,7 @@ s_session (sim_t *self, uint32_t index, right_t *right)
         sim_seen (self, RARE_FULL_SESSIONS);
         return 0;
     }
-    sim_check (self, session <= SIM_LEASES, "S12", "session %u", session);
+    sim_audit (self, session <= SIM_LEASES, "S12", "session %u", session);
     broker->sessions [session] =
         (sim_session_t){.link = index, .number = link->number, .heard_at = broker->now};
     //  The broker has forgotten what an earlier session in this slot collected
@@ -388,7 +388,7 @@ s_make_room (sim_t *self)
         journal_release (memory);
         sim_seen (self, RARE_MOVED);
         sim_story (self, "broker", 0, "copies block %lu forward", oldest);
-        sim_check (self, !digest || digest == core_digest (broker->core), "S14",
+        sim_audit (self, !digest || digest == core_digest (broker->core), "S14",
                    "copying block %lu forward changes things", oldest);
         if (broker->crash_moving)
             broker->crash_in = 1;
@@ -531,7 +531,7 @@ s_wait (sim_t *self)
     if (broker->inbox_count > 0 && at > self->now + self->plan.turn_us)
         at = self->now + self->plan.turn_us;
     self->spins = at == self->now && broker->inbox_count == 0 ? self->spins + 1 : 0;
-    sim_check (self, self->spins < 2000, "L5", "the core always has something to do");
+    sim_audit (self, self->spins < 2000, "L5", "the core always has something to do");
     sim_set (self, SIM_AT_TURN, at);
 }
 

@@ -51,7 +51,7 @@ sim_budget_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     uint64_t seconds = (uint64_t) (self->broker.now - core->started_at) / 1000 + 1;
     uint64_t earned = group->finished * percent + seconds * BUDGET_RETRY;
     s_retries [reply->group]++;
-    sim_check (self, s_retries [reply->group] * BUDGET_RETRY <= earned, "S24",
-               "%lu tasks of %s were tried again, and %lu ended well",
-               s_retries [reply->group], group->name, group->finished);
+    sim_predict (self, s_retries [reply->group] * BUDGET_RETRY <= earned, "S24",
+                 "%lu tasks of %s were tried again, and %lu ended well",
+                 s_retries [reply->group], group->name, group->finished);
 }

@@ -79,15 +79,15 @@ s_judge_batch (sim_t *self, const sim_step_t *step, const reply_t *reply,
 {
     const batch_t *batch = s_batch_of (self, ask->id);
     stint_bytes_t name = sim_broker_fetch (reply->place, self);
-    sim_check (self,
-               batch->id && name.size == strlen (batch->name)
-                   && memcmp (name.data, batch->name, name.size) == 0,
-               "S2", "task %lu is not told the batch of its children", ask->id);
-    sim_check (self, !step->batch || step->batch == batch->id, "S3",
-               "task %lu had its children in batch %lu, and gets batch %lu", ask->id,
-               step->batch, batch->id);
-    sim_check (self, s_depth (self, ask->id) <= STEPS_DEPTH, "S12",
-               "the children of task %lu are too deep", ask->id);
+    sim_promise (self,
+                 batch->id && name.size == strlen (batch->name)
+                     && memcmp (name.data, batch->name, name.size) == 0,
+                 "S2", "task %lu is not told the batch of its children", ask->id);
+    sim_promise (self, !step->batch || step->batch == batch->id, "S3",
+                 "task %lu had its children in batch %lu, and gets batch %lu", ask->id,
+                 step->batch, batch->id);
+    sim_promise (self, s_depth (self, ask->id) <= STEPS_DEPTH, "S12",
+                 "the children of task %lu are too deep", ask->id);
     ask->batch = batch->id;
     ask->pushed = batch->pushed;
     ask->sealed = batch->flags & BATCH_SEALED;
@@ -106,10 +106,10 @@ sim_children_told (sim_t *self, sim_step_t *step, const reply_t *reply, sim_step
         return;
     }
     const task_t *child = s_unfinished (self, s_batch_of (self, ask->id), NULL);
-    sim_check (self, waits || !child, "S21",
-               "task %lu goes on before its child %lu has ended", ask->id, child->id);
-    sim_check (self, !waits || child, "L1", "task %lu waits for children that have ended",
-               ask->id);
+    sim_promise (self, waits || !child, "S21",
+                 "task %lu goes on before its child %lu has ended", ask->id, child->id);
+    sim_promise (self, !waits || child, "L1", "task %lu waits for children that have ended",
+                 ask->id);
     ask->failed = !batch_well (s_batch_of (self, ask->id));
     if (!waits)
         sim_seen (self, RARE_CHILDREN_JOINED);
@@ -120,14 +120,14 @@ sim_children_refused (sim_t *self, const sim_message_t *message, const reply_t *
 {
     const batch_t *batch = s_batch_of (self, message->id);
     if (strstr (reply->text, "levels deep")) {
-        sim_check (self, s_depth (self, message->id) > STEPS_DEPTH, "L1",
-                   "task %lu may have children, and gets none", message->id);
+        sim_promise (self, s_depth (self, message->id) > STEPS_DEPTH, "L1",
+                     "task %lu may have children, and gets none", message->id);
         sim_seen (self, RARE_CHILDREN_DEEP);
     }
     //  Only a request deletes children that their parent needs (PROTOCOL.md, "Children")
     if (strstr (reply->text, "were deleted"))
-        sim_check (self, batch->id ? s_family (batch->id)->dropped : s_removed, "S1",
-                   "children of task %lu are gone", message->id);
+        sim_promise (self, batch->id ? s_family (batch->id)->dropped : s_removed, "S1",
+                     "children of task %lu are gone", message->id);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -150,8 +150,9 @@ sim_children_given (sim_t *self, const sim_steps_t *known)
         return;
     //  A child that is retried later does not stop its parent (PROTOCOL.md, "Children")
     for (const task_t *child = NULL; (child = s_unfinished (self, batch, child));)
-        sim_check (self, sim_truth_of (self, child->id)->retried, "S21",
-                   "task %lu begins before its child %lu has ended", known->id, child->id);
+        sim_promise (self, sim_truth_of (self, child->id)->retried, "S21",
+                     "task %lu begins before its child %lu has ended", known->id,
+                     child->id);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -175,11 +176,11 @@ s_judge_taken (sim_t *self, const sim_message_t *message, const task_t *parent)
 {
     for (; parent; parent = sim_children_parent (self, parent)) {
         const sim_truth_t *truth = sim_truth_of (self, parent->id);
-        sim_check (self,
-                   !message->terms.order || !truth || truth->group != message->group
-                       || truth->terms.order != message->terms.order,
-                   "L1", "a child waits in line behind task %lu, which waits for it",
-                   parent->id);
+        sim_promise (self,
+                     !message->terms.order || !truth || truth->group != message->group
+                         || truth->terms.order != message->terms.order,
+                     "L1", "a child waits in line behind task %lu, which waits for it",
+                     parent->id);
     }
 }
 
@@ -197,9 +198,9 @@ s_judge_push (sim_t *self, const sim_message_t *message, const reply_t *reply)
     bool full =
         reply->command == STP_FULL && room && strstr (reply->text, "the group holds");
     bool drains = reply->command == STP_ERROR && strcmp (reply->code, "draining") == 0;
-    sim_check (self, !(full || drains) || !sim_children_needed (self, message), "L1",
-               "children of a task of %s are refused: %s", sim_groups [message->group],
-               reply->text);
+    sim_promise (self, !(full || drains) || !sim_children_needed (self, message), "L1",
+                 "children of a task of %s are refused: %s", sim_groups [message->group],
+                 reply->text);
 }
 
 static void
@@ -224,20 +225,20 @@ s_judge_family (sim_t *self, const batch_t *batch)
 {
     const s_family_t *family = s_family (batch->id);
     const task_t *parent = sim_children_owner (self, batch->id);
-    sim_check (self, !parent || family->dropped || batch->held == batch->pushed, "S25",
-               "task %lu needs the results of batch %lu, and some are gone", parent->id,
-               batch->id);
-    sim_check (self, !parent || batch->parent == parent->id, "L1",
+    sim_promise (self, !parent || family->dropped || batch->held == batch->pushed, "S25",
+                 "task %lu needs the results of batch %lu, and some are gone", parent->id,
+                 batch->id);
+    sim_audit (self, !parent || batch->parent == parent->id, "L1",
                "batch %lu will not wake task %lu", batch->id, parent->id);
     if (parent && !task_ended (parent->state)) {
         const sim_truth_t *truth = sim_truth_of (self, parent->id);
-        sim_check (self, !batch_aborted (batch) || !truth || truth->retried, "S22",
-                   "the children of task %lu are cancelled, and it goes on", parent->id);
+        sim_promise (self, !batch_aborted (batch) || !truth || truth->retried, "S22",
+                     "the children of task %lu are cancelled, and it goes on", parent->id);
         return;
     }
     const task_t *child = family->loose ? NULL : s_unfinished (self, batch, NULL);
-    sim_check (self, !child, "S22", "task %lu of batch %s outlives its parent", child->id,
-               batch->name);
+    sim_promise (self, !child, "S22", "task %lu of batch %s outlives its parent", child->id,
+                 batch->name);
 }
 
 static bool

@@ -178,8 +178,8 @@ static void
 s_judge_undecided (sim_t *self)
 {
     const steps_t *steps = &self->broker.core->steps;
-    sim_check (self, !s_undecided || sim_task (self, s_undecided), "S1",
-               "task %lu is gone, and nobody has decided about its step", s_undecided);
+    sim_promise (self, !s_undecided || sim_task (self, s_undecided), "S1",
+                 "task %lu is gone, and nobody has decided about its step", s_undecided);
     s_undecided = 0;
     for (uint32_t slot = 1; !s_undecided && slot <= steps->steps.used; slot++) {
         const step_t *step = steps_row (steps, slot);
@@ -242,7 +242,7 @@ s_judge_program (sim_t *self, const sim_truth_t *truth, const s_program_t *progr
             return;
         bool waits =
             s_depends (truth, *id) || (other->set && truth->after.batch == other->set);
-        sim_check (
+        sim_promise (
             self, !waits || !s_has_failed (self, other), "S21",
             "task %lu begins after task %lu, and the program of task %lu may still run",
             truth->id, *id, program->tasks [0]);
@@ -292,15 +292,15 @@ sim_clean_up_retried (sim_t *self, const sim_message_t *message, uint64_t task)
     const task_t *above = sim_task (self, task);
     while (above && (above = sim_children_parent (self, above))) {
         const sim_steps_t *steps = sim_steps_find (self, above->id);
-        sim_check (self, !steps || !steps->undone || !task_ended (above->state), "S21",
-                   "task %lu is retried after the clean-up of task %lu above it", task,
-                   above->id);
+        sim_promise (self, !steps || !steps->undone || !task_ended (above->state), "S21",
+                     "task %lu is retried after the clean-up of task %lu above it", task,
+                     above->id);
     }
     sim_steps_t *known = sim_steps_find (self, task);
     if (!known)
         return;
-    sim_check (self, !known->undone || message->sequence > 0, "S21",
-               "task %lu goes on after steps that its clean-up may have undone", task);
+    sim_promise (self, !known->undone || message->sequence > 0, "S21",
+                 "task %lu goes on after steps that its clean-up may have undone", task);
     known->undone = false;
 }
 

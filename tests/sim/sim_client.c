@@ -162,10 +162,10 @@ s_hear_accepted (sim_t *self, uint32_t peer, const reply_t *reply)
     sim_push_t *push = s_push_of (client, reply->request);
     if (!push || !reply->id)
         return;
-    sim_check (self, !push->answered || push->id == reply->id, "S3",
-               "a push is task %lu, then %lu", push->id, reply->id);
-    sim_check (self, reply->count == push->count, "S3", "%lu of %u tasks accepted",
-               reply->count, push->count);
+    sim_promise (self, !push->answered || push->id == reply->id, "S3",
+                 "a push is task %lu, then %lu", push->id, reply->id);
+    sim_promise (self, reply->count == push->count, "S3", "%lu of %u tasks accepted",
+                 reply->count, push->count);
     if (!push->answered) {
         self->counts.accepted += push->count;
         client->last_at = sim_broker_now (self);
@@ -178,8 +178,8 @@ s_hear_accepted (sim_t *self, uint32_t peer, const reply_t *reply)
     }
     for (uint32_t index = 0; index < push->count; index++) {
         sim_truth_t *truth = &self->truths [push->truth + index];
-        sim_check (self, truth->id == reply->id + index, "S3",
-                   "task %lu was accepted as %lu", truth->id, reply->id + index);
+        sim_promise (self, truth->id == reply->id + index, "S3",
+                     "task %lu was accepted as %lu", truth->id, reply->id + index);
         truth->accepted = true;
     }
 }
@@ -232,8 +232,8 @@ s_hear_no_producer (sim_t *self, uint32_t peer)
     //  restore (PROTOCOL.md, "After a restore")
     bool silent = self->broker.now + 20000 > client->last_at + ROOM_PUSH_MS;
     bool accepted = client->last_at > 0;
-    sim_check (self, !accepted || silent || client->left || client->restored, "S3",
-               "a producer is forgotten early");
+    sim_promise (self, !accepted || silent || client->left || client->restored, "S3",
+                 "a producer is forgotten early");
     if (accepted || client->restored)
         s_begin_again (self, peer);
 }
@@ -247,9 +247,9 @@ s_hear_sequence (sim_t *self, uint32_t peer, uint64_t next)
     const sim_client_t *client = s_client (self, peer);
     for (uint32_t index = 0; index < SIM_PUSHES; index++) {
         const sim_push_t *push = &client->pushes [index];
-        sim_check (self, !push->answered || next >= push->sequence + push->count, "S3",
-                   "push %lu of %u tasks is accepted, and push %lu the next one",
-                   push->sequence, push->count, next);
+        sim_promise (self, !push->answered || next >= push->sequence + push->count, "S3",
+                     "push %lu of %u tasks is accepted, and push %lu the next one",
+                     push->sequence, push->count, next);
     }
 }
 
@@ -349,8 +349,8 @@ s_hear_outcome (sim_t *self, uint32_t peer, const sim_said_t *said)
     //  acknowledged ones may have been on their way (PROTOCOL.md, "Collecting outcomes")
     bool next = place == client->received + 1 || place == client->cursor + 1
                 || (place > client->received && place <= client->cursor);
-    sim_check (self, again || (client->fresh ? place > client->cursor : next), "S10",
-               "outcome %lu comes behind %lu", place, client->received);
+    sim_promise (self, again || (client->fresh ? place > client->cursor : next), "S10",
+                 "outcome %lu comes behind %lu", place, client->received);
     client->fresh = false;
     client->received = place;
 }
@@ -579,8 +579,8 @@ sim_client_hear (sim_t *self, uint32_t peer, const sim_said_t *said)
         sim_truth_told (self, WHAT (reply->request), STINT_CANCELLED, 0, 0);
     else if (kind == FOR_WATCH && reply->command == STP_OUTCOME) {
         sim_seen (self, RARE_WATCH);
-        sim_check (self, WHAT (reply->request) == reply->id, "S4",
-                   "an outcome of another task");
+        sim_promise (self, WHAT (reply->request) == reply->id, "S4",
+                     "an outcome of another task");
     }
     else if (kind == FOR_BATCH && accepted)
         s_hear_batch (self, peer, reply);

@@ -38,7 +38,7 @@ s_judge (sim_t *self, int64_t now, bool new_boot)
     const core_t *core = self->broker.core;
     int64_t passed = now - last->now;
     int64_t truth = self->now / 1000 - last->at;
-    sim_check (self, now > core->replayed_until, "S16",
+    sim_audit (self, now > core->replayed_until, "S16",
                "the broker's time goes back, from %ld to %ld", core->replayed_until, now);
     //  After a reboot, or without durable readings of the clocks, the wall clock measures
     //  the downtime, to within a second (PROTOCOL.md, "Restart of the broker")
@@ -50,12 +50,12 @@ s_judge (sim_t *self, int64_t now, bool new_boot)
                     : last->step == self->wall_step ? 1000 + SLACK_MS
                                                     : UNKNOWN_MS;
     if (!new_boot)
-        sim_check (self, labs (passed - truth) <= SLACK_MS, "S16",
-                   "the broker was away for %ld ms, and counts %ld", truth, passed);
+        sim_promise (self, labs (passed - truth) <= SLACK_MS, "S16",
+                     "the broker was away for %ld ms, and counts %ld", truth, passed);
     else if (last->step == self->wall_step)
-        sim_check (self, labs (passed - truth) <= 1000 + SLACK_MS, "S16",
-                   "the machine was away for %ld ms, and the broker counts %ld", truth,
-                   passed);
+        sim_promise (self, labs (passed - truth) <= 1000 + SLACK_MS, "S16",
+                     "the machine was away for %ld ms, and the broker counts %ld", truth,
+                     passed);
 }
 
 //  Lets another machine of a cluster lead. Returns the time that the last leader has told

@@ -58,7 +58,7 @@ s_start (sim_cluster_t *self, node_t *node)
         const node_block_t *block = sim_cluster_block (node, number);
         const char *fault =
             replica_load (node->replica, number, (stint_bytes_t){block->data, block->size});
-        sim_check (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
+        sim_audit (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
     }
     sim_story (self->sim, node->address, 0, "starts with blocks %lu to %lu",
                node->trimmed + 1, node->durable);
@@ -100,9 +100,9 @@ s_compare (sim_cluster_t *self, const node_t *node, uint64_t number)
 {
     const node_block_t *block = sim_cluster_block (node, number);
     bool blank = block->size == JOURNAL_HEADER || block->data [JOURNAL_HEADER] > 127;
-    sim_check (self->sim, blank || block->data [JOURNAL_HEADER] <= node->records, "C4",
-               "%s gets a record of kind %d, and knows %lu", node->address,
-               block->data [JOURNAL_HEADER], node->records);
+    sim_promise (self->sim, blank || block->data [JOURNAL_HEADER] <= node->records, "C4",
+                 "%s gets a record of kind %d, and knows %lu", node->address,
+                 block->data [JOURNAL_HEADER], node->records);
     uint64_t *known = &self->sums [number & (NODE_BLOCKS - 1)];
     uint64_t sum = s_sum (node, number);
     if (number > self->known) {
@@ -110,8 +110,8 @@ s_compare (sim_cluster_t *self, const node_t *node, uint64_t number)
         self->known = number;
         self->sim->counts.accepted++;
     }
-    sim_check (self->sim, self->known - number >= NODE_BLOCKS || *known == sum, "S2",
-               "%s has another block %lu than was committed", node->address, number);
+    sim_promise (self->sim, self->known - number >= NODE_BLOCKS || *known == sum, "S2",
+                 "%s has another block %lu than was committed", node->address, number);
 }
 
 static void
@@ -119,7 +119,7 @@ s_judge_leader (sim_cluster_t *self, node_t *node)
 {
     uint64_t term = replica_term (node->replica);
     uint32_t index = (uint32_t) (node - self->nodes);
-    sim_check (self->sim,
+    sim_audit (self->sim,
                term > self->leaders || self->leader == index || term < self->leaders, "C1",
                "%s and %s both lead in term %lu", node->address,
                self->nodes [self->leader].address, term);
@@ -134,8 +134,8 @@ s_judge_leader (sim_cluster_t *self, node_t *node)
     node->offered = replica_last (node->replica);
     //  A broker that has heard of no leader since its start asks the clocks of its machine
     //  (PROTOCOL.md, "Restart of the broker")
-    sim_check (self->sim, !node->timed || (node->late >= 0 && node->late < LATE_MS), "C5",
-               "%s leads with a time that is %ld ms late", node->address, node->late);
+    sim_promise (self->sim, !node->timed || (node->late >= 0 && node->late < LATE_MS), "C5",
+                 "%s leads with a time that is %ld ms late", node->address, node->late);
     node->timed = true;
     self->sim->counts.recoveries++;
     sim_story (self->sim, node->address, 0, "leads in term %lu, from block %lu on", term,
@@ -144,9 +144,9 @@ s_judge_leader (sim_cluster_t *self, node_t *node)
     //  majority stores its blocks (cluster.md, "Clusters")
     if (term < self->leaders)
         return;
-    sim_check (self->sim, node->offered >= self->known, "S1",
-               "%s leads with %lu blocks, and %lu are committed", node->address,
-               node->offered, self->known);
+    sim_promise (self->sim, node->offered >= self->known, "S1",
+                 "%s leads with %lu blocks, and %lu are committed", node->address,
+                 node->offered, self->known);
     for (uint64_t number = node->trimmed + 1; number <= self->known; number++)
         s_compare (self, node, number);
 }
@@ -157,7 +157,7 @@ s_look (sim_cluster_t *self, node_t *node)
     if (!node->replica)
         return;
     const char *fault = replica_failed (node->replica);
-    sim_check (self->sim, !fault, "C2", "%s cannot go on: %s", node->address, fault);
+    sim_audit (self->sim, !fault, "C2", "%s cannot go on: %s", node->address, fault);
     uint64_t committed = replica_committed (node->replica);
     while (node->compared < committed)
         s_compare (self, node, ++node->compared);
@@ -220,7 +220,7 @@ s_trim (node_t *node)
     if (committed > node->trimmed + keep)
         node->trimmed =
             replica_trim (node->replica, sim_cluster_clock (node), committed - keep, must);
-    sim_check (node->cluster->sim, node->trimmed <= node->durable, "C2",
+    sim_audit (node->cluster->sim, node->trimmed <= node->durable, "C2",
                "%s trims blocks up to %lu, and has stored %lu", node->address,
                node->trimmed, node->durable);
 }
@@ -333,7 +333,7 @@ s_arrive (sim_cluster_t *self, parcel_t *parcel)
     replica_taken_t taken = replica_receive (node->replica, sim_cluster_clock (node),
                                              (stint_bytes_t){parcel->header, parcel->size},
                                              blocks, parcel->count);
-    sim_check (self->sim, taken != REPLICA_MALFORMED, "C2",
+    sim_audit (self->sim, taken != REPLICA_MALFORMED, "C2",
                "%s did not understand a message", node->address);
     s_look (self, node);
 }
@@ -501,8 +501,8 @@ sim_cluster_heal (sim_cluster_t *self)
     int64_t until = self->now + HEALED_US;
     const char *missing;
     while ((missing = s_missing (self)) != NULL) {
-        sim_check (self->sim, self->now < until, "L1", "after %ld s %s", HEALED_US / SECOND,
-                   missing);
+        sim_promise (self->sim, self->now < until, "L1", "after %ld s %s",
+                     HEALED_US / SECOND, missing);
         sim_cluster_step (self);
     }
 }

@@ -88,8 +88,8 @@ s_judge (const node_t *leader, node_t *node, const members_t *members)
         return;
     if (node->leaving && !members_find (members, node->leaving))
         node->removed = node->leaving;
-    sim_check (self->sim, !node->removed || !members_find (members, node->removed), "C3",
-               "%s was removed, and is a member again", node->address);
+    sim_promise (self->sim, !node->removed || !members_find (members, node->removed), "C3",
+                 "%s was removed, and is a member again", node->address);
 }
 
 //  Carries out what the operator wants. Returns false when there is nothing to change.

@@ -41,7 +41,7 @@ sim_cluster_damage (node_t *node)
     sim_story (self->sim, node->address, 0, "has a hard state that %s",
                fault ? fault : "was replaced");
     node->rotten |= fault != NULL;
-    sim_check (self->sim,
+    sim_audit (self->sim,
                fault
                    || (file.state.id == saved->id
                        && file.state.voted_for == saved->voted_for

@@ -53,7 +53,7 @@ s_save (void *argument, const hard_state_t *hard_state, bool restart)
         && !node->cluster->calm && sim_random (chance, 4) == 0)
         node->kill_at = node->cluster->now + (int64_t) sim_random (chance, 20000);
     //  A member that was rolled back catches up (cluster.md, "Disk failures")
-    sim_check (node->cluster->sim, node->rolled_back || !hard_state->lost.index, "C6",
+    sim_audit (node->cluster->sim, node->rolled_back || !hard_state->lost.index, "C6",
                "%s lacks a block that it has acknowledged", node->address);
     if (hard_state->current_term != node->hard_state.current_term)
         node->earlier = node->hard_state;
@@ -72,9 +72,9 @@ s_append (void *argument, uint64_t number, stint_bytes_t block)
 {
     node_t *node = argument;
     sim_t *sim = node->cluster->sim;
-    sim_check (sim, number == node->appended + 1, "C2", "block %lu is written behind %lu",
+    sim_audit (sim, number == node->appended + 1, "C2", "block %lu is written behind %lu",
                number, node->appended);
-    sim_check (sim, number - node->trimmed < NODE_BLOCKS, "C2", "too many blocks are kept");
+    sim_audit (sim, number - node->trimmed < NODE_BLOCKS, "C2", "too many blocks are kept");
     node_block_t *kept = sim_cluster_block (node, number);
     memmove (kept->data, block.data, block.size);
     kept->size = (uint32_t) block.size;
@@ -88,9 +88,9 @@ s_cut (void *argument, uint64_t number)
 {
     node_t *node = argument;
     sim_t *sim = node->cluster->sim;
-    sim_check (sim, number >= node->compared, "S1",
-               "%s cuts its blocks from %lu on, and %lu are committed", node->address,
-               number + 1, node->compared);
+    sim_promise (sim, number >= node->compared, "S1",
+                 "%s cuts its blocks from %lu on, and %lu are committed", node->address,
+                 number + 1, node->compared);
     sim_seen (sim, RARE_CLUSTER_CUT);
     node->appended = number;
     if (node->durable > number)
@@ -104,7 +104,7 @@ s_block (void *argument, uint64_t number)
     node_t *node = argument;
     uint64_t last =
         node->led && node->offered > node->appended ? node->offered : node->appended;
-    sim_check (node->cluster->sim, number > node->trimmed && number <= last, "C2",
+    sim_audit (node->cluster->sim, number > node->trimmed && number <= last, "C2",
                "%s wants to read block %lu of %lu to %lu", node->address, number,
                node->trimmed + 1, last);
     const node_block_t *block = sim_cluster_block (node, number);

@@ -1,4 +1,4 @@
-//  sim_counts: prints what a run of the simulator has counted, and the promise it broke
+//  sim_counts: prints what a run of the simulator has counted, and its failures
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/sim/sim_counts.h"
@@ -66,11 +66,16 @@ void
 sim_counts_close (const sim_counts_t *self, const char *word, double seconds, uint64_t seed)
 {
     printf ("sim: %s: lost %lu of %lu accepted, doubled %lu of %lu ended, "
-            "silent corruption %lu of %lu damaged, broken otherwise %lu; "
-            "%lu events, %lu recoveries, %.0f s, %.2f million events a second, "
-            "first seed %lu\n",
+            "silent corruption %lu of %lu damaged, broken otherwise %lu; ",
             word, self->broken [SIM_LOST], self->accepted, self->broken [SIM_DOUBLED],
             self->ended, self->broken [SIM_CORRUPT], self->damaged,
-            self->broken [SIM_OTHERWISE], self->events, self->recoveries, seconds,
-            (double) self->events / seconds / 1e6, seed);
+            self->broken [SIM_OTHERWISE]);
+    printf ("failures by kind: ");
+    for (sim_kind_t kind = 0; kind < SIM_KINDS; kind++)
+        printf ("%s %lu%s", sim_kind_name (kind), self->failed [kind],
+                kind + 1 < SIM_KINDS ? ", " : "; ");
+    printf ("%lu events, %lu recoveries, %.0f s, %.2f million events a second, "
+            "first seed %lu\n",
+            self->events, self->recoveries, seconds, (double) self->events / seconds / 1e6,
+            seed);
 }

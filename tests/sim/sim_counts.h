@@ -4,6 +4,7 @@
 #ifndef SIM_COUNTS_H
 #define SIM_COUNTS_H
 
+#include "tests/sim/sim_check.h"
 #include "tests/sim/sim_rare.h"
 
 #include <stdint.h>
@@ -14,19 +15,18 @@ typedef enum {
     SIM_RARE (SIM_RARE_NAME) RARE_COUNT
 } sim_rare_t;
 
-//  The damage that occurs when the broker breaks one of its guarantees. Each
-//  check names its guarantee by a letter and a number, such as S1 (sim_check).
+//  The damage that a failure stands for. It follows from the rule of the check, such as S1,
+//  and not from its kind (sim_check.h).
 
 typedef enum {
     SIM_LOST,       //  S1, S5: an accepted task or a recorded result is missing
     SIM_DOUBLED,    //  S3, S4: one push made two tasks, or one task has two results
     SIM_CORRUPT,    //  S2, S14, S15: undetected damage of bytes or tables
-    SIM_OTHERWISE,  //  Any other promise, hangs and crashes
+    SIM_OTHERWISE,  //  Any other rule, hangs and crashes
     SIM_DAMAGES
 } sim_damage_t;
 
-//  sim_damage returns the damage that a broken guarantee causes, and sim_damage_name
-//  the name of this damage.
+//  sim_damage returns the damage of a broken rule, and sim_damage_name its name.
 sim_damage_t sim_damage (const char *rule);
 const char *sim_damage_name (sim_damage_t damage);
 
@@ -45,7 +45,8 @@ typedef struct {
     uint64_t ended;       //  Tasks whose end was reported to a client
     uint64_t given;       //  Attempts sent to workers
     uint64_t damaged;     //  Recoveries with damaged blocks
-    uint64_t broken [SIM_DAMAGES];
+    uint64_t broken [SIM_DAMAGES];  //  Failed worlds by their damage
+    uint64_t failed [SIM_KINDS];    //  Failed worlds by the kind of check
     uint64_t rare [RARE_COUNT];
 } sim_counts_t;
 

@@ -57,7 +57,7 @@ sim_dead_before (sim_t *self)
 {
     const groups_t *groups = &self->broker.core->groups;
     sim_room_before (self, NULL);
-    sim_check (self, groups->groups.capacity < GROUPS, "model", "too many groups");
+    sim_audit (self, groups->groups.capacity < GROUPS, "model", "too many groups");
     for (uint32_t slot = 1; slot <= groups->groups.capacity; slot++) {
         s_before [slot] = groups->groups.pool [slot].forgotten;
         s_old [slot] = s_count_old (self, &groups->groups.pool [slot]);
@@ -77,10 +77,10 @@ s_forgotten (sim_t *self, uint32_t slot)
     const group_t *group = &groups->groups.pool [slot];
     uint64_t most = groups_settings (groups, slot).max_dead;
     uint64_t forgotten = group->forgotten - s_before [slot];
-    sim_check (self,
-               forgotten == 0 || (most > 0 && group->dead.count + s_old [slot] >= most),
-               "S1", "group %s forgot %lu dead tasks, and has %u of %lu", group->name,
-               forgotten, group->dead.count, most);
+    sim_promise (self,
+                 forgotten == 0 || (most > 0 && group->dead.count + s_old [slot] >= most),
+                 "S1", "group %s forgot %lu dead tasks, and has %u of %lu", group->name,
+                 forgotten, group->dead.count, most);
     return forgotten;
 }
 
@@ -95,10 +95,10 @@ s_judge_sweep (sim_t *self, uint32_t slot)
     uint64_t most = groups_settings (&core->groups, slot).max_dead;
     if (core->swept_at <= s_swept_at || !most)
         return;
-    sim_check (self,
-               group->dead.count <= most + s_needed [slot] + s_count_needed (core, group),
-               "S12", "group %s keeps %u dead tasks, of %lu", group->name,
-               group->dead.count, most);
+    sim_predict (self,
+                 group->dead.count <= most + s_needed [slot] + s_count_needed (core, group),
+                 "S12", "group %s keeps %u dead tasks, of %lu", group->name,
+                 group->dead.count, most);
 }
 
 //  Marks the dead tasks that groups have deleted in this run, which must be tasks without

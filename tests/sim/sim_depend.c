@@ -89,9 +89,9 @@ void
 sim_depend_taken (sim_t *self, const sim_message_t *message, uint64_t first)
 {
     uint64_t at = sim_place (message->batch);
-    sim_check (self,
-               !message->batch || s_sets [at].id != message->batch || !s_sets [at].sealed,
-               "S22", "batch %lu was sealed and takes task %lu", message->batch, first);
+    sim_promise (self,
+                 !message->batch || s_sets [at].id != message->batch || !s_sets [at].sealed,
+                 "S22", "batch %lu was sealed and takes task %lu", message->batch, first);
     for (uint32_t index = 0; index < message->item_count; index++) {
         sim_truth_t *truth = &self->truths [message->items [index].body.of];
         truth->set = message->batch;
@@ -195,12 +195,12 @@ static s_ends_t
 s_judge (sim_t *self, const sim_truth_t *truth)
 {
     s_ends_t ends = s_look (self, truth);
-    sim_check (self, !ends.open, "S21",
-               "task %lu begins, and task %lu that it waits for has not ended", truth->id,
-               ends.open);
-    sim_check (self, !ends.gone, "S21",
-               "task %lu begins, and task %lu that it waits for is forgotten", truth->id,
-               ends.gone);
+    sim_promise (self, !ends.open, "S21",
+                 "task %lu begins, and task %lu that it waits for has not ended", truth->id,
+                 ends.open);
+    sim_promise (self, !ends.gone, "S21",
+                 "task %lu begins, and task %lu that it waits for is forgotten", truth->id,
+                 ends.gone);
     return ends;
 }
 
@@ -211,11 +211,11 @@ sim_depend_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
         return;
     s_ends_t ends = s_judge (self, truth);
     //  A task that follows its key runs after any outcome (PROTOCOL.md, "Terms")
-    sim_check (self,
-               truth->after.when == AFTER_ANY || truth->follows || ends.unknown > 0
-                   || (truth->after.when == AFTER_SUCCESS) == (ends.badly == 0),
-               "S21", "task %lu was to run behind %s: %u ended well, %u did not", truth->id,
-               after_when (truth->after.when), ends.well, ends.badly);
+    sim_promise (self,
+                 truth->after.when == AFTER_ANY || truth->follows || ends.unknown > 0
+                     || (truth->after.when == AFTER_SUCCESS) == (ends.badly == 0),
+                 "S21", "task %lu was to run behind %s: %u ended well, %u did not",
+                 truth->id, after_when (truth->after.when), ends.well, ends.badly);
     sim_seen (self, truth->after.batch ? RARE_AFTER_BATCH : RARE_AFTER_TASK);
     if (reply->durable)
         sim_seen (self, RARE_AFTER_GATE);
@@ -230,14 +230,14 @@ sim_depend_doomed (sim_t *self, uint64_t id)
 {
     const sim_truth_t *truth = sim_truth_of (self, id);
     sim_seen (self, RARE_AFTER_DOOMED);
-    sim_check (self, truth && sim_depend_waits (truth) && truth->after.when != AFTER_ANY,
-               "S21", "task %lu was cancelled because of others and waits for none", id);
+    sim_promise (self, truth && sim_depend_waits (truth) && truth->after.when != AFTER_ANY,
+                 "S21", "task %lu was cancelled because of others and waits for none", id);
     s_ends_t ends = s_look (self, truth);
     bool known = ends.unknown == 0 && !ends.gone && !ends.open;
-    sim_check (self, !known || (truth->after.when == AFTER_SUCCESS) == (ends.badly > 0),
-               "S21",
-               "task %lu was to run behind %s and was cancelled: %u did not end well", id,
-               after_when (truth->after.when), ends.badly);
+    sim_promise (self, !known || (truth->after.when == AFTER_SUCCESS) == (ends.badly > 0),
+                 "S21",
+                 "task %lu was to run behind %s and was cancelled: %u did not end well", id,
+                 after_when (truth->after.when), ends.badly);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -330,8 +330,8 @@ sim_depend_aborted (sim_t *self, uint64_t id)
     const batches_t *batches = &self->broker.core->batches;
     uint32_t slot = truth ? batches_find (batches, truth->set) : 0;
     sim_seen (self, RARE_ABORTED);
-    sim_check (self, slot && batches->batches.pool [slot].most > 0, "S22",
-               "task %lu was cancelled with its batch, which has no limit", id);
+    sim_promise (self, slot && batches->batches.pool [slot].most > 0, "S22",
+                 "task %lu was cancelled with its batch, which has no limit", id);
 }
 
 //  Checks that a batch with too many dead tasks has no unfinished tasks, except tasks
@@ -343,9 +343,9 @@ s_judge_aborted (sim_t *self, const batch_t *batch)
     for (uint32_t index = 0; index < self->truth_count; index++) {
         const sim_truth_t *truth = &self->truths [index];
         const task_t *task = truth->set == batch->id ? sim_task (self, truth->id) : NULL;
-        sim_check (self, !task || truth->retried || task_ended (task->state), "S22",
-                   "%lu tasks of batch %lu died, and task %lu is %s", batch->dead,
-                   batch->id, truth->id, stint_state_name ((stint_state_t) task->state));
+        sim_promise (self, !task || truth->retried || task_ended (task->state), "S22",
+                     "%lu tasks of batch %lu died, and task %lu is %s", batch->dead,
+                     batch->id, truth->id, stint_state_name ((stint_state_t) task->state));
     }
 }
 
@@ -359,8 +359,9 @@ s_judge_complete (sim_t *self, const batch_t *batch)
     if (s_sets [at].id != batch->id)
         return;
     bool complete = batch_complete (batch);
-    sim_check (self, !s_sets [at].complete || complete || batch->again > s_sets [at].again,
-               "S22", "batch %lu was complete and is not", batch->id);
+    sim_promise (self,
+                 !s_sets [at].complete || complete || batch->again > s_sets [at].again,
+                 "S22", "batch %lu was complete and is not", batch->id);
     s_sets [at].complete = complete;
     s_sets [at].again = batch->again;
 }
@@ -415,10 +416,10 @@ sim_depend_recovered (sim_t *self)
         s_sets [at].complete = false;
         if (!slot)
             s_sets [at].id = 0;  //  The batch was deleted, and its number may be reused
-        sim_check (self,
-                   !slot || !s_sets [at].sealed
-                       || batches->batches.pool [slot].flags & BATCH_SEALED,
-                   "S22", "batch %lu was sealed and is not after a restart",
-                   s_sets [at].id);
+        sim_promise (self,
+                     !slot || !s_sets [at].sealed
+                         || batches->batches.pool [slot].flags & BATCH_SEALED,
+                     "S22", "batch %lu was sealed and is not after a restart",
+                     s_sets [at].id);
     }
 }

@@ -96,8 +96,8 @@ sim_explain_before (sim_t *self)
     s_before.workers = core->sessions.workers;
     s_before.reserved = core->sessions.reserved.count;
     s_before.patience = pace_patience (&core->sessions.pace);
-    sim_check (self, gates == 0 || !s_is_next (core, slot), "L5",
-               "task %lu can start, and %u things are in its way", task->id, gates);
+    sim_predict (self, gates == 0 || !s_is_next (core, slot), "L5",
+                 "task %lu can start, and %u things are in its way", task->id, gates);
 }
 
 static void
@@ -108,8 +108,8 @@ s_judge_waiting (sim_t *self, uint32_t slot)
     if (!slot || sim_prefers_is_behind (core, task))
         return;
     uint32_t gates = explain_task (core, NULL, self->broker.now, slot);
-    sim_check (self, gates > 0, "L5", "task %lu waits, and nothing is in its way",
-               task->id);
+    sim_predict (self, gates > 0, "L5", "task %lu waits, and nothing is in its way",
+                 task->id);
 }
 
 //  Checks that a task with a reason not to start has not started in the run, and that a
@@ -124,14 +124,14 @@ sim_explain_after (sim_t *self, bool done)
 {
     core_t *core = self->broker.core;
     const task_t *before = sim_task (self, s_before.id);
-    sim_check (self,
-               !s_before.id || !before || s_before.gates == 0
-                   || before->fence == s_before.fence || before->lost != s_before.lost
-                   || pace_patience (&core->sessions.pace) < s_before.patience
-                   || core->sessions.workers < s_before.workers
-                   || core->sessions.reserved.count < s_before.reserved,
-               "L5", "task %lu started, though %u things were in its way", s_before.id,
-               s_before.gates);
+    sim_predict (self,
+                 !s_before.id || !before || s_before.gates == 0
+                     || before->fence == s_before.fence || before->lost != s_before.lost
+                     || pace_patience (&core->sessions.pace) < s_before.patience
+                     || core->sessions.workers < s_before.workers
+                     || core->sessions.reserved.count < s_before.reserved,
+                 "L5", "task %lu started, though %u things were in its way", s_before.id,
+                 s_before.gates);
     //  A task may have left its queue for a free worker that it prefers, and which has
     //  taken another one since (PROTOCOL.md, "Preferred workers"): then the next run, which
     //  is due at once, returns it to the queue

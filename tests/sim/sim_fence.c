@@ -16,9 +16,9 @@ sim_fence_leaves (sim_t *self, const sim_said_t *said)
     const task_t *task = sim_task (self, said->reply.id);
     const sim_truth_t *truth = sim_truth_of (self, said->reply.id);
     bool begun = truth && truth->begun_id == said->reply.id;
-    sim_check (self, !begun || said->reply.durable, "S29",
-               "task %lu is sent again, and does not wait until this start is durable",
-               said->reply.id);
+    sim_promise (self, !begun || said->reply.durable, "S29",
+                 "task %lu is sent again, and does not wait until this start is durable",
+                 said->reply.id);
     if (self->calm || !self->plan.faults [SIM_CRASH])
         return;
     if (!task || (task->lost == 0 && !begun) || sim_random (&self->chance, 4) == 0)
@@ -53,8 +53,8 @@ sim_fence_look (sim_t *self, const sim_message_t *message)
         const sim_truth_t *truth = sim_truth_of (self, id);
         if (!task || !truth || task->state != STINT_DONE || truth->begun_id != id)
             continue;
-        sim_check (self, truth->begun_fence <= task->fence, "S29",
-                   "task %lu has the result of fence %lx, and fence %lx has begun", id,
-                   task->fence, truth->begun_fence);
+        sim_promise (self, truth->begun_fence <= task->fence, "S29",
+                     "task %lu has the result of fence %lx, and fence %lx has begun", id,
+                     task->fence, truth->begun_fence);
     }
 }

@@ -124,7 +124,7 @@ sim_files_damage (sim_t *sim, const char *who, uint64_t epoch, uint64_t last)
     s_store_t self = {.chance = stint_index_mix (sim->chance ^ last)};
     s_close (&self, epoch, last);
     const char *refusal = s_open (&self, &found);
-    sim_check (sim, !refusal, "S14", "an intact store is refused: %s", refusal);
+    sim_audit (sim, !refusal, "S14", "an intact store is refused: %s", refusal);
 
     s_fault_t fault = (s_fault_t) sim_random (&self.chance, S_FAULTS);
     const char *file = s_damage (&self, fault);
@@ -132,10 +132,10 @@ sim_files_damage (sim_t *sim, const char *who, uint64_t epoch, uint64_t last)
     sim_story (sim, who, 0, "finds %s %s: %s", file, s_faults [fault],
                refusal ? refusal : "the store opens");
     sim_seen (sim, refusal ? RARE_FILE_REFUSED : RARE_FILE_HARMLESS);
-    sim_check (sim,
-               refusal
-                   || (found.store == STORE && found.epoch == epoch && found.last == last),
-               "S1", "%s is %s, and the store opens with %lu of %lu blocks", file,
-               s_faults [fault], found.last, last);
+    sim_promise (
+        sim,
+        refusal || (found.store == STORE && found.epoch == epoch && found.last == last),
+        "S1", "%s is %s, and the store opens with %lu of %lu blocks", file,
+        s_faults [fault], found.last, last);
     return refusal != NULL;
 }

@@ -60,7 +60,7 @@ s_send (sim_t *sim, uint32_t session)
 {
     stint_bytes_t frame = stint_writer_bytes (&s_out);
     stint_message_t message;
-    sim_check (sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L9",
+    sim_audit (sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L9",
                "a message is malformed");
     if (frame.size > disk_left (sim->broker.core))
         s_note_room (sim, frame.size);
@@ -88,8 +88,8 @@ s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
     s_write_list (STP_PUSH, &(stint_item_t){.body = {s_body, size}}, count);
     s_send (self->sim, self->client);
     self->pushed += count;
-    sim_check (self->sim, tasks_find (&self->sim->broker.core->tasks, self->pushed), "L9",
-               "task %lu is refused, although no result is stored", self->pushed);
+    sim_predict (self->sim, tasks_find (&self->sim->broker.core->tasks, self->pushed), "L9",
+                 "task %lu is refused, although no result is stored", self->pushed);
 }
 
 //  Cancels or drops the tasks of the group that runs.
@@ -162,11 +162,11 @@ static void
 s_on_task (s_fill_t *self, const reply_t *reply)
 {
     for (uint32_t index = 0; index < TASKS; index++)
-        sim_check (self->sim, !self->attempts [index].sent, "S16",
-                   "task %lu starts while the result of task %lu waits for room", reply->id,
-                   self->first + index);
+        sim_predict (self->sim, !self->attempts [index].sent, "S16",
+                     "task %lu starts while the result of task %lu waits for room",
+                     reply->id, self->first + index);
     s_attempt_t *attempt = &self->attempts [reply->id - self->first];
-    sim_check (self->sim, !attempt->fence, "L2", "task %lu runs again", reply->id);
+    sim_promise (self->sim, !attempt->fence, "L2", "task %lu runs again", reply->id);
     *attempt =
         (s_attempt_t){reply->fence, reply->session, s_draw (self, self->result_max), false};
 }
@@ -181,8 +181,8 @@ s_hear (s_fill_t *self, const reply_t *reply)
         s_join (self, session->worker, reply->session);
     else if (reply->command == STP_ACCEPTED && session->worker && reply->request <= TASKS) {
         const task_t *task = sim_task (self->sim, self->first + reply->request - 1);
-        sim_check (self->sim, task && task->state == STINT_DONE, "S1",
-                   "a result is acknowledged and not recorded");
+        sim_promise (self->sim, task && task->state == STINT_DONE, "S1",
+                     "a result is acknowledged and not recorded");
         self->attempts [reply->request - 1].session = 0;
         self->attempts [reply->request - 1].sent = false;
         self->done++;
@@ -212,7 +212,7 @@ s_start (s_fill_t *self, uint64_t store_max)
     sim->broker.now = 1000000;
     sim->broker.core = core_new (&limits, sim->plan.seed);
     sim->broker.journal = core_journal (sim->broker.core);
-    sim_check (sim, !core_recovered (sim->broker.core, sim->broker.now, 1), "S14",
+    sim_audit (sim, !core_recovered (sim->broker.core, sim->broker.now, 1), "S14",
                "an empty store was refused");
     self->client = core_open (sim->broker.core, sim->broker.now, NULL);
 }
@@ -255,7 +255,7 @@ s_settle (s_fill_t *self)
     sim_t *sim = self->sim;
     effects_t *effects = &sim->broker.effects;
     for (int turns = 0, quiet = 0; quiet < QUIET_TURNS; turns++) {
-        sim_check (sim, turns < TURNS_MAX, "L5", "the broker never rests on a full disk");
+        sim_audit (sim, turns < TURNS_MAX, "L5", "the broker never rests on a full disk");
         uint64_t blocks = sim->disk.appended + sim->disk.trimmed;
         sim->broker.now += TURN_MS;
         disk_note_standby (sim->broker.core, s_standby_is_full (self) ? self->standby : 0);
@@ -284,8 +284,8 @@ s_drop (s_fill_t *self)
     s_change (self, STP_DROP);
     uint64_t gate = journal_gate (sim->broker.journal);
     s_settle (self);
-    sim_check (sim, sim->disk.confirmed >= gate, "L9", "a deletion waits for room");
-    sim_check (sim, self->done > done || done == TASKS, "L9", "a deletion makes no room");
+    sim_promise (sim, sim->disk.confirmed >= gate, "L9", "a deletion waits for room");
+    sim_promise (sim, self->done > done || done == TASKS, "L9", "a deletion makes no room");
 }
 
 static void
@@ -314,8 +314,8 @@ s_fill_leader (sim_t *sim)
         sim_seen (sim, RARE_FULL_EMPTIED);
     }
     s_drop (&self);
-    sim_check (sim, !disk_is_full (sim->broker.core), "L9",
-               "the disk stays full without any result");
+    sim_promise (sim, !disk_is_full (sim->broker.core), "L9",
+                 "the disk stays full without any result");
 }
 
 //  Deletes tasks while the leader has room and a standby has none. The standby is first too
@@ -338,11 +338,11 @@ s_fill_standby (sim_t *sim)
     uint64_t live = journal_totals (sim->broker.journal).live, blocks = sim->disk.appended;
     self.standby = disk_reserve (sim->broker.core) + live / 2;
     s_settle (&self);
-    sim_check (sim, sim->disk.appended == blocks, "L5",
-               "the leader compacts for a standby that cannot hold the live records");
+    sim_predict (sim, sim->disk.appended == blocks, "L5",
+                 "the leader compacts for a standby that cannot hold the live records");
     self.standby += sim->disk.kept / 2;
     s_settle (&self);
-    sim_check (sim, !s_standby_is_full (&self), "L9", "a deletion leaves a standby full");
+    sim_promise (sim, !s_standby_is_full (&self), "L9", "a deletion leaves a standby full");
 }
 
 void
@@ -353,5 +353,5 @@ sim_fill_live (sim_t *sim)
     else
         s_fill_leader (sim);
     const char *fault = core_audit_fault (sim->broker.core);
-    sim_check (sim, !fault, "S14", "%s", fault);
+    sim_audit (sim, !fault, "S14", "%s", fault);
 }

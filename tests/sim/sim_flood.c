@@ -227,9 +227,9 @@ s_judge_use (const s_flood_t *self)
                100
                    - 100.0 * (double) self->reserved_idle
                          / (double) (self->slots * (self->reserved_ms + 1)));
-    sim_check (self->sim, used >= 100 - 10.0 * self->larges, "L8",
-               "a worker was used to %.1f %% while %u large tasks waited", used,
-               self->larges);
+    sim_predict (self->sim, used >= 100 - 10.0 * self->larges, "L8",
+                 "a worker was used to %.1f %% while %u large tasks waited", used,
+                 self->larges);
 }
 
 void
@@ -252,7 +252,7 @@ sim_flood_live (sim_t *sim, uint64_t seed)
     s_turn (&self);
     while (self.started < self.larges) {
         s_step (&self);
-        sim_check (
+        sim_predict (
             sim, sim->broker.now - self.large_at <= s_bound_ms (&self), "L7",
             "%u of %u large tasks have started after %ld ms among %s tasks of %ld ms",
             self.started, self.larges, sim->broker.now - self.large_at,
@@ -260,6 +260,6 @@ sim_flood_live (sim_t *sim, uint64_t seed)
     }
     s_judge_use (&self);
     const char *fault = core_audit_fault (sim->broker.core);
-    sim_check (sim, !fault, "S14", "%s", fault);
+    sim_audit (sim, !fault, "S14", "%s", fault);
     sim_seen (sim, RARE_FLOOD);
 }

@@ -3,7 +3,7 @@
 //
 //  Workers offer as many "cpu" as they have slots. Tasks that need one of them always wait,
 //  and tasks that need most or all are pushed among them. The world has the real core, and
-//  no faults. It checks two promises: a large task starts within a bounded time (L7), and
+//  no faults. It checks two rules: a large task starts within a bounded time (L7), and
 //  from its push to its start each worker is used to 90 % (L8).
 
 #ifndef SIM_FLOOD_H

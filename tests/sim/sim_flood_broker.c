@@ -14,7 +14,7 @@ s_send (sim_t *self, uint32_t session)
 {
     stint_bytes_t frame = stint_writer_bytes (&s_out);
     stint_message_t message;
-    sim_check (self, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L7",
+    sim_audit (self, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L7",
                "a message of the flood is malformed");
     core_receive (self->broker.core, self->broker.now, session, &message,
                   &self->broker.effects);
@@ -43,7 +43,7 @@ sim_flood_start (sim_t *self)
         .max_tasks = 2048, .max_bytes = 1 << 20, .max_attempts = 1, .keep_results = 1};
     self->broker.now = 1000000;
     self->broker.core = core_new (&limits, self->plan.seed);
-    sim_check (self, !core_recovered (self->broker.core, self->broker.now, 1), "S14",
+    sim_audit (self, !core_recovered (self->broker.core, self->broker.now, 1), "S14",
                "an empty store was refused");
     return core_open (self->broker.core, self->broker.now, NULL);
 }
@@ -107,8 +107,8 @@ void
 sim_flood_push (sim_t *self, uint32_t client, uint64_t sequence,
                 const sim_flood_task_t *task)
 {
-    sim_check (self, sim_flood_offer (self, client, sequence, task), "L7",
-               "task %lu of the flood was refused", sequence);
+    sim_promise (self, sim_flood_offer (self, client, sequence, task), "L7",
+                 "task %lu of the flood was refused", sequence);
 }
 
 void
@@ -128,7 +128,7 @@ sim_flood_turn (sim_t *self)
     for (int turns = 0;
          core_run (core, now, &self->broker.effects) || core_deadline (core) <= now;
          turns++)
-        sim_check (self, turns < TURNS_MAX, "L1", "the core always has something to do");
+        sim_audit (self, turns < TURNS_MAX, "L1", "the core always has something to do");
     if (journal_behind (core_journal (core)) < 100000)
         return;
     core_seal (core, now);

@@ -20,16 +20,16 @@ sim_full_tell (sim_t *self)
         disk->owned = disk->kept;
     uint64_t room = sim_disk_room (disk, wanted);
     disk_note (core, room, 0);
-    sim_check (self, disk_is_full (core) || room >= reserve, "S16",
-               "the disk has room for %lu bytes, and nobody has noticed", room);
+    sim_predict (self, disk_is_full (core) || room >= reserve, "S16",
+                 "the disk has room for %lu bytes, and nobody has noticed", room);
     //  Results that wait at their workers go first (storage.md, "The disk is full")
-    sim_check (self, !disk_is_full (core) || disk->full || core->disk.deferred, "L6",
-               "the disk has room again, and nobody has noticed");
+    sim_predict (self, !disk_is_full (core) || disk->full || core->disk.deferred, "L6",
+                 "the disk has room again, and nobody has noticed");
     bool waits = core->disk.deferred || core->disk.recalling;
-    sim_check (self,
-               disk_may_start (core) || waits
-                   || core->disk.room + disk_margin (core) / 2 < reserve,
-               "L6", "the disk has room for results, and nothing may begin");
+    sim_predict (self,
+                 disk_may_start (core) || waits
+                     || core->disk.room + disk_margin (core) / 2 < reserve,
+                 "L6", "the disk has room for results, and nothing may begin");
     if (disk->stuck)
         sim_seen (self, RARE_FULL_STUCK);
     if (was_full && !disk_is_full (core))
@@ -63,8 +63,8 @@ sim_full_look (sim_t *self, const sim_full_t *before, const sim_message_t *messa
     if (message->command != STP_PUSH)
         return;
     sim_seen (self, RARE_FULL_REFUSED);
-    sim_check (self, core->next_id == before->next_id, "S16",
-               "task %lu is taken though the disk is full", before->next_id);
+    sim_promise (self, core->next_id == before->next_id, "S16",
+                 "task %lu is taken though the disk is full", before->next_id);
 }
 
 const sim_message_t *

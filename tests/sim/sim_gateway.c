@@ -61,20 +61,20 @@ s_check (sim_t *self, const queue_t *queue)
 {
     char text [GATEWAY_TEXT];
     const group_t *group = s_group (self, queue);
-    sim_check (self,
-               group->used == (queue->version > 0) && group->version == queue->version,
-               "S40", "%s has version %lu instead of %lu", queue->name, group->version,
-               queue->version);
-    sim_check (self, s_unfinished (self, queue) == queue->tasks, "S42",
-               "%s has %u tasks instead of %u", queue->name, s_unfinished (self, queue),
-               queue->tasks);
-    sim_check (self,
-               !queue->version
-                   || (word_is (task_bytes (self->broker.core, group->description),
-                                s_text (queue->serial, text))
-                       && group->settings.weight == queue->serial),
-               "S40", "%s lacks description %lu, or its settings", queue->name,
-               queue->serial);
+    sim_promise (self,
+                 group->used == (queue->version > 0) && group->version == queue->version,
+                 "S40", "%s has version %lu instead of %lu", queue->name, group->version,
+                 queue->version);
+    sim_promise (self, s_unfinished (self, queue) == queue->tasks, "S42",
+                 "%s has %u tasks instead of %u", queue->name, s_unfinished (self, queue),
+                 queue->tasks);
+    sim_promise (self,
+                 !queue->version
+                     || (word_is (task_bytes (self->broker.core, group->description),
+                                  s_text (queue->serial, text))
+                         && group->settings.weight == queue->serial),
+                 "S40", "%s lacks description %lu, or its settings", queue->name,
+                 queue->serial);
 }
 
 static void
@@ -91,10 +91,10 @@ s_describe (sim_t *self, queue_t *queue, bool stale)
     stint_write_number (out, queue->serial + 1);
     const reply_t *reply = gateway_send (self, s_keys, true);
     uint64_t version = s_group (self, queue)->version;
-    sim_check (self,
-               !reply
-                   || (stale ? s_is_refused (reply, "stale") : reply->id > queue->version),
-               "S40", "a description of %s gets the wrong answer", queue->name);
+    sim_promise (
+        self,
+        !reply || (stale ? s_is_refused (reply, "stale") : reply->id > queue->version),
+        "S40", "a description of %s gets the wrong answer", queue->name);
     if (stale || version == queue->version)
         return;
     queue->former = queue->version ? queue->version : queue->former;
@@ -174,23 +174,23 @@ s_push (sim_t *self, queue_t *queue, bool stale)
             s_push_once (self, queue, stale ? queue->former : queue->version, key, token);
     while (!reply);
     if (stale || !queue->version) {
-        sim_check (self, s_is_refused (reply, "stale"), "S40",
-                   "a push for another version of %s is not refused", queue->name);
+        sim_promise (self, s_is_refused (reply, "stale"), "S40",
+                     "a push for another version of %s is not refused", queue->name);
         return;
     }
     bool fresh = queue->tokens [key][token] <= self->broker.now;
     queue->tasks += fresh;
-    sim_check (self, s_unfinished (self, queue) == queue->tasks, "S41",
-               "a push whose token is %s leaves %u tasks instead of %u",
-               fresh ? "free" : "taken", s_unfinished (self, queue), queue->tasks);
+    sim_promise (self, s_unfinished (self, queue) == queue->tasks, "S41",
+                 "a push whose token is %s leaves %u tasks instead of %u",
+                 fresh ? "free" : "taken", s_unfinished (self, queue), queue->tasks);
     if (!fresh)
         return;
     queue->tokens [key][token] = self->broker.now + TOKEN_MS;
     stint_bytes_t meta = s_meta (self, reply->id);
-    sim_check (self,
-               word_is (stint_meta_find (meta, STINT_META_SENDER), s_keys [key].name)
-                   && !stint_meta_find (meta, STINT_META_SOURCE).data,
-               "S42", "task %lu has the origin that its pusher has claimed", reply->id);
+    sim_promise (self,
+                 word_is (stint_meta_find (meta, STINT_META_SENDER), s_keys [key].name)
+                     && !stint_meta_find (meta, STINT_META_SOURCE).data,
+                 "S42", "task %lu has the origin that its pusher has claimed", reply->id);
 }
 
 static void
@@ -208,11 +208,11 @@ s_move (sim_t *self, queue_t *from, queue_t *to, bool stale)
     from->tasks -= moved;
     to->tasks += moved;
     stint_source_t source;
-    sim_check (self,
-               !moved || !reply
-                   || (stint_meta_source (s_meta (self, reply->id), &source)
-                       && word_is (source.group, from->name)),
-               "S42", "task %lu does not name its source", reply->id);
+    sim_promise (self,
+                 !moved || !reply
+                     || (stint_meta_source (s_meta (self, reply->id), &source)
+                         && word_is (source.group, from->name)),
+                 "S42", "task %lu does not name its source", reply->id);
 }
 
 void

@@ -33,7 +33,7 @@ s_store (stint_bytes_t block)
 static stint_bytes_t
 s_fetch (journal_place_t place, void *sim)
 {
-    sim_check (sim, place.block > s_trimmed, "S14", "block %lu was trimmed", place.block);
+    sim_audit (sim, place.block > s_trimmed, "S14", "block %lu was trimmed", place.block);
     return (stint_bytes_t){s_block (place.block).data + place.offset, place.size};
 }
 
@@ -65,7 +65,7 @@ s_recover (sim_t *self, uint64_t epoch)
     for (uint64_t number = s_trimmed + 1; !fault && number <= s_durable; number++)
         fault = core_replay (broker->core, number, s_block (number));
     fault = fault ? fault : core_recovered (broker->core, broker->now, epoch);
-    sim_check (self, !fault, "S14", "the store is refused: %s", fault);
+    sim_audit (self, !fault, "S14", "the store is refused: %s", fault);
 }
 
 //  Makes up to `most` blocks durable.
@@ -98,7 +98,7 @@ s_receive (sim_t *self, uint32_t session, const stint_writer_t *out)
 {
     stint_bytes_t frame = stint_writer_bytes (out);
     stint_message_t message;
-    sim_check (self, session && stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK,
+    sim_audit (self, session && stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK,
                "S2", "a request is malformed, or has no session");
     core_receive (self->broker.core, self->broker.now, session, &message,
                   &self->broker.effects);
@@ -159,7 +159,7 @@ void
 gateway_crash (sim_t *self)
 {
     const char *fault = core_audit_fault (self->broker.core);
-    sim_check (self, !fault, "S14", "this does not hold: %s", fault);
+    sim_audit (self, !fault, "S14", "this does not hold: %s", fault);
     sim_story (self, "broker", 0, "crashes");
     s_commit (self, sim_random (&self->chance, 4));
     s_recover (self, self->broker.core->epoch + 1);

@@ -165,8 +165,8 @@ s_tick (const char *what)
     int64_t waited = s_now () - s_scene.excused_at;
     //  After the loss of a worker, the broker waits for its programs (PROTOCOL.md,
     //  "Cancelled attempts")
-    sim_check (s_flow.sim, waited < SOON_MS + (s_scene.lost ? 2 * REVOKE_MS : 0), "L1",
-               "%s has not begun after %ld ms", what, waited);
+    sim_predict (s_flow.sim, waited < SOON_MS + (s_scene.lost ? 2 * REVOKE_MS : 0), "L1",
+                 "%s has not begun after %ld ms", what, waited);
     flow_pass (&s_flow, TICK_MS);
     for (uint32_t worker = s_scene.lost; worker < s_scene.workers; worker++) {
         if (s_scene.sessions [worker]) {
@@ -229,8 +229,8 @@ s_step (uint32_t index, const char *operation, const char *name)
     s_flow.task = s_scene.programs [index].attempt;
     flow_ask (&s_flow, operation, name);
     flow_send (&s_flow, "");
-    sim_check (s_flow.sim, s_flow.reply.command != STP_ERROR, "L2",
-               "step %s is refused: %s", name, s_flow.reply.text);
+    sim_promise (s_flow.sim, s_flow.reply.command != STP_ERROR, "L2",
+                 "step %s is refused: %s", name, s_flow.reply.text);
     return s_flow.reply.command != STP_FULL;
 }
 
@@ -274,8 +274,8 @@ s_retry_child (void)
         flow_call (&s_flow, STP_RETRY, NULL);
     }
     const task_t *child = sim_task (s_flow.sim, id);
-    sim_check (s_flow.sim, child && task_ended (child->state), "S21",
-               "task %lu is retried or gone after the clean-up of its parent", id);
+    sim_promise (s_flow.sim, child && task_ended (child->state), "S21",
+                 "task %lu is retried or gone after the clean-up of its parent", id);
 }
 
 //  Starts the old programs, and ends the parent's attempt: at its time limit, or without a
@@ -342,12 +342,12 @@ s_play_old_program (void)
         s_tick (what);
         bool given = s_scene.programs [NEXT].attempt.fence > 0;
         //  After a restart a retry may start, but runs no step (step-rules.md, "Clean-up")
-        sim_check (s_flow.sim,
-                   !given || !runs || verdict != LEASE_RETRY || s_scene.restarted, "S21",
-                   "a backoff ends while the old program runs");
+        sim_predict (s_flow.sim,
+                     !given || !runs || verdict != LEASE_RETRY || s_scene.restarted, "S21",
+                     "a backoff ends while the old program runs");
         begun = given && (cleans || (s_below (4) == 0 && s_step (NEXT, "open", "pay")));
-        sim_check (s_flow.sim, !begun || !runs, "S21",
-                   "%s begins while an old program runs", what);
+        sim_promise (s_flow.sim, !begun || !runs, "S21",
+                     "%s begins while an old program runs", what);
         if (cleans && s_scene.batch && (begun || s_below (30) == 0))
             s_retry_child ();
     }
@@ -374,8 +374,8 @@ s_play_old_workers (void)
         s_tick ("the task for the new worker");
     }
     const task_t *task = sim_task (s_flow.sim, next->attempt.id);
-    sim_check (s_flow.sim, task->attempts == 1 && task->failures == 0, "L1",
-               "workers that lack its function have used attempts of a task");
+    sim_predict (s_flow.sim, task->attempts == 1 && task->failures == 0, "L1",
+                 "workers that lack its function have used attempts of a task");
 }
 
 void

@@ -122,12 +122,12 @@ s_look_at_mark (sim_t *self, const sim_message_t *message)
     if (!reply || reply->command != STP_ACCEPTED)
         return;
     bool wanted = message->setting == SET || message->setting == BEGAN;
-    sim_check (self, s_holds (self, message) == wanted, "S40",
-               "an accepted MARK has not had its effect");
-    sim_check (self,
-               message->setting < BEGAN || s_held != wanted
-                   || s_reports == s_count_reports (self->broker.core),
-               "S40", "the second report of an alert is an event");
+    sim_promise (self, s_holds (self, message) == wanted, "S40",
+                 "an accepted MARK has not had its effect");
+    sim_promise (self,
+                 message->setting < BEGAN || s_held != wanted
+                     || s_reports == s_count_reports (self->broker.core),
+                 "S40", "the second report of an alert is an event");
 }
 
 static void
@@ -138,7 +138,7 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
     uint64_t done =
         message->command == STP_RESULT ? s_count_finished (core) - s_finished : 0;
     s_done += done;
-    sim_check (self, s_count_open (core) == s_open + done, "S41",
+    sim_audit (self, s_count_open (core) == s_open + done, "S41",
                "the open period does not count the %lu tasks of a %s", done,
                stint_wire_name (message->command));
     if (message->command == STP_MARK)
@@ -160,7 +160,7 @@ s_add_up (sim_t *self)
         done [period->scale] += sums.all.list [0];
     }
     for (size_t scale = 0; scale < PERIOD_SCALES; scale++)
-        sim_check (self, done [scale] + s_count_open (core) <= s_done, "S41",
+        sim_audit (self, done [scale] + s_count_open (core) <= s_done, "S41",
                    "the periods have %lu tasks, and only %lu have succeeded",
                    done [scale] + s_count_open (core), s_done);
 }

@@ -47,12 +47,12 @@ sim_idle_live (sim_t *self)
                    pause_ms, taken ? "accepted" : "refused");
         //  An open batch keeps its results until it has been unused for an hour
         //  (concepts.md, "Retention")
-        sim_check (self, taken || task.batch || pause_ms < HOUR_MS, "S29",
-                   "a push is refused, although no result is wanted");
-        sim_check (self, core_totals (core).tasks <= settings.max_tasks, "S12",
-                   "a group holds more than its %lu tasks", settings.max_tasks);
+        sim_predict (self, taken || task.batch || pause_ms < HOUR_MS, "S29",
+                     "a push is refused, although no result is wanted");
+        sim_promise (self, core_totals (core).tasks <= settings.max_tasks, "S12",
+                     "a group holds more than its %lu tasks", settings.max_tasks);
         s_work (self);
     }
     const char *fault = core_audit_fault (core);
-    sim_check (self, !fault, "S14", "%s", fault);
+    sim_audit (self, !fault, "S14", "%s", fault);
 }

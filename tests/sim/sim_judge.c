@@ -109,22 +109,22 @@ s_judge_failure (sim_t *self, uint32_t index, const task_t *task)
     uint16_t failures = self->before.tasks [index].failures;
     uint16_t attempts = self->before.tasks [index].attempts;
     bool counts = item->verdict != 2;
-    sim_check (self, task->failures == failures + counts, "S7",
-               "task %lu failed %u times, then %u times", task->id, failures,
-               task->failures);
+    sim_promise (self, task->failures == failures + counts, "S7",
+                 "task %lu failed %u times, then %u times", task->id, failures,
+                 task->failures);
     //  A deferral is no attempt, but a task with steps has begun (retries.md, "Fail
     //  permanently or defer")
     bool begun = counts || (attempts == 1 && steps_last (&core->steps, task->id));
-    sim_check (self, task->attempts == attempts - !begun, "S7",
-               "task %lu had %u attempts, then %u", task->id, attempts, task->attempts);
+    sim_predict (self, task->attempts == attempts - !begun, "S7",
+                 "task %lu had %u attempts, then %u", task->id, attempts, task->attempts);
     const sim_truth_t *truth = sim_truth_of (self, task->id);
     if (truth && truth->terms.max_attempts)
         settings.max_attempts = truth->terms.max_attempts;
     bool dead = item->verdict == 3
                 || (item->verdict == 1 && task->failures >= settings.max_attempts);
-    sim_check (self, task->state == (dead ? STINT_DEAD : STINT_DELAYED), "S7",
-               "task %lu has failed %u times of %lu and is %s", task->id, task->failures,
-               settings.max_attempts, stint_state_name ((stint_state_t) task->state));
+    sim_promise (self, task->state == (dead ? STINT_DEAD : STINT_DELAYED), "S7",
+                 "task %lu has failed %u times of %lu and is %s", task->id, task->failures,
+                 settings.max_attempts, stint_state_name ((stint_state_t) task->state));
     if (dead) {
         sim_seen (self, item->verdict == 3 ? RARE_REFUSED : RARE_DEAD);
         return;
@@ -149,8 +149,8 @@ s_judge_failure (sim_t *self, uint32_t index, const task_t *task)
     bool right = item->delay > 0
                      ? wait == (int64_t) item->delay
                      : wait >= (int64_t) least && wait <= (int64_t) (least + base / 2);
-    sim_check (self, right, "S9", "task %lu waits %ld ms, not about %lu", task->id, wait,
-               item->delay > 0 ? item->delay : base);
+    sim_predict (self, right, "S9", "task %lu waits %ld ms, not about %lu", task->id, wait,
+                 item->delay > 0 ? item->delay : base);
 }
 
 static bool
@@ -190,7 +190,8 @@ s_judge_item (sim_t *self, uint32_t index)
     const sim_item_t *item = &message->items [index];
     const task_t *task = sim_task (self, item->id);
     uint8_t state = self->before.tasks [index].state;
-    sim_check (self, task || !state, "S1", "a message about task %lu removes it", item->id);
+    sim_promise (self, task || !state, "S1", "a message about task %lu removes it",
+                 item->id);
     if (!task)
         return;
     bool matches = self->before.tasks [index].matches;
@@ -198,11 +199,12 @@ s_judge_item (sim_t *self, uint32_t index)
     //  (ordering.md, "Run tasks one at a time")
     bool same =
         task->state == state || (state == STINT_BLOCKED && !task_ended (task->state));
-    sim_check (self,
-               matches
-                   || (same && task->fence == self->before.tasks [index].fence
-                       && task->attempts == self->before.tasks [index].attempts),
-               "S4", "a message about an attempt that is over changes task %lu", item->id);
+    sim_promise (self,
+                 matches
+                     || (same && task->fence == self->before.tasks [index].fence
+                         && task->attempts == self->before.tasks [index].attempts),
+                 "S4", "a message about an attempt that is over changes task %lu",
+                 item->id);
     if (!matches)
         return;
     if (message->command == STP_RETURN) {
@@ -210,19 +212,19 @@ s_judge_item (sim_t *self, uint32_t index)
         sim_truth_t *truth = sim_truth_of (self, task->id);
         if (truth && message->more)
             truth->interrupted++;
-        sim_check (self, task->state == STINT_READY, "L1",
-                   "task %lu was returned, and is %s", task->id,
-                   stint_state_name ((stint_state_t) task->state));
-        sim_check (self, task->attempts + 1 == self->before.tasks [index].attempts, "S7",
-                   "task %lu was returned, and the attempt still counts", task->id);
+        sim_promise (self, task->state == STINT_READY, "L1",
+                     "task %lu was returned, and is %s", task->id,
+                     stint_state_name ((stint_state_t) task->state));
+        sim_promise (self, task->attempts + 1 == self->before.tasks [index].attempts, "S7",
+                     "task %lu was returned, and the attempt still counts", task->id);
     }
     else if (self->before.tasks [index].waits)
         sim_step_ended (self, index, task);
     else if (item->verdict == 0)
-        sim_check (self,
-                   task->state == STINT_DONE && task->fence == item->fence
-                       && task->result.size == sim_body_size (self, &item->body),
-                   "S4", "the result of task %lu is not recorded", task->id);
+        sim_promise (self,
+                     task->state == STINT_DONE && task->fence == item->fence
+                         && task->result.size == sim_body_size (self, &item->body),
+                     "S4", "the result of task %lu is not recorded", task->id);
     else
         s_judge_failure (self, index, task);
 }
@@ -242,7 +244,7 @@ s_judge_retried (sim_t *self)
                    && task->failures > before->tasks [index].failures;
     }
     uint64_t counted = s_count_retried (self) - before->retried;
-    sim_check (self, counted == retries, "S7",
+    sim_audit (self, counted == retries, "S7",
                "%lu attempts have failed and are retried, and the groups count %lu",
                retries, counted);
 }
@@ -254,8 +256,9 @@ s_judge_cancel (sim_t *self)
     const task_t *task = sim_task (self, self->before.message->id);
     if (!state || self->before.message->broken)
         return;
-    sim_check (self, task && task->state == (task_ended (state) ? state : STINT_CANCELLED),
-               "S17", "a cancel changes task %lu otherwise", self->before.message->id);
+    sim_promise (self,
+                 task && task->state == (task_ended (state) ? state : STINT_CANCELLED),
+                 "S17", "a cancel changes task %lu otherwise", self->before.message->id);
     if (task_ended (state))
         sim_seen (self, RARE_CANCEL_LATE);
     else
@@ -279,13 +282,13 @@ s_judge_push (sim_t *self, const reply_t *reply)
         return;
     }
     bool again = first->id == reply->id;
-    sim_check (self, reply->count == message->item_count, "S3", "%lu of %u tasks accepted",
-               reply->count, message->item_count);
+    sim_promise (self, reply->count == message->item_count, "S3",
+                 "%lu of %u tasks accepted", reply->count, message->item_count);
     if (again)
         sim_seen (self, RARE_PUSH_AGAIN);
     const task_t *task = sim_task (self, reply->id);
     if (!again) {
-        sim_check (self, task, "S1", "task %lu is accepted and not there", reply->id);
+        sim_promise (self, task, "S1", "task %lu is accepted and not there", reply->id);
         const group_t *group = &core->groups.groups.pool [task->group];
         sim_room_taken (self, message, group);
     }
@@ -372,9 +375,9 @@ s_judge_turn (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     uint32_t lane = truth->terms.priority * 1u * SIM_NAMES + truth->terms.key;
     lane = lane * SIM_NEEDS + truth->terms.needs;
     uint64_t *first = &self->broker.first_given [reply->group][lane];
-    sim_check (self, reply->id > *first || truth->aside, "S9",
-               "task %lu of %s comes behind task %lu", reply->id, sim_groups [truth->group],
-               *first);
+    sim_predict (self, reply->id > *first || truth->aside, "S9",
+                 "task %lu of %s comes behind task %lu", reply->id,
+                 sim_groups [truth->group], *first);
     *first = reply->id > *first ? reply->id : *first;
 }
 
@@ -384,30 +387,30 @@ s_judge_task (sim_t *self, sim_said_t *said)
     const reply_t *reply = &said->reply;
     sim_broker_t *broker = &self->broker;
     const core_t *core = broker->core;
-    sim_check (self, reply->fence > self->fence, "S6", "fence %lu comes after %lu",
-               reply->fence, self->fence);
+    sim_promise (self, reply->fence > self->fence, "S6", "fence %lu comes after %lu",
+                 reply->fence, self->fence);
     self->fence = reply->fence;
-    sim_check (self, !said->body.fence && said->body.of < self->truth_count, "S2",
-               "task %lu is given out, and nobody pushed it", reply->id);
+    sim_promise (self, !said->body.fence && said->body.of < self->truth_count, "S2",
+                 "task %lu is given out, and nobody pushed it", reply->id);
     sim_truth_name (self, (uint32_t) said->body.of, reply->id);
     sim_truth_t *truth = &self->truths [said->body.of];
     const char *name = core_group_name (core, reply->group);
-    sim_check (self, strcmp (name, sim_groups [truth->group]) == 0, "S2",
-               "task %lu of %s is given out as one of %s", reply->id,
-               sim_groups [truth->group], name);
+    sim_promise (self, strcmp (name, sim_groups [truth->group]) == 0, "S2",
+                 "task %lu of %s is given out as one of %s", reply->id,
+                 sim_groups [truth->group], name);
     //  Only RETRY lets a task run after its end (PROTOCOL.md, "One result for each task")
-    sim_check (self, !truth->told || (truth->retried && truth->told != STINT_DONE), "S4",
-               "task %lu is given out after its end", reply->id);
-    sim_check (self, !sim_stale_held (self, truth), "L2",
-               "task %lu is run again, though worker %u has it", reply->id,
-               truth->adopter - 1);
+    sim_promise (self, !truth->told || (truth->retried && truth->told != STINT_DONE), "S4",
+                 "task %lu is given out after its end", reply->id);
+    sim_promise (self, !sim_stale_held (self, truth), "L2",
+                 "task %lu is run again, though worker %u has it", reply->id,
+                 truth->adopter - 1);
     //  A reboot may set the clock back to the last time in the journal (PROTOCOL.md,
     //  "Restart of the broker"), and RETRY makes a task ready at once (PROTOCOL.md, "From a
     //  client")
-    sim_check (self,
-               truth->due || truth->retried || truth->hastened
-                   || broker->now >= truth->taken_at + (int64_t) truth->delay,
-               "S9", "task %lu is early", reply->id);
+    sim_promise (self,
+                 truth->due || truth->retried || truth->hastened
+                     || broker->now >= truth->taken_at + (int64_t) truth->delay,
+                 "S9", "task %lu is early", reply->id);
     truth->due = true;
     s_judge_turn (self, truth, reply);
     sim_terms_given (self, truth, reply);
@@ -415,12 +418,12 @@ s_judge_task (sim_t *self, sim_said_t *said)
     sim_breaker_given (self, reply);
     sim_budget_given (self, truth, reply);
     const session_t *session = &core->sessions.sessions.pool [reply->session];
-    sim_check (self, session->held.count <= session->capacity && !session->gone, "S12",
-               "a worker has %u tasks and wants %u", session->held.count,
-               session->capacity);
+    sim_promise (self, session->held.count <= session->capacity && !session->gone, "S12",
+                 "a worker has %u tasks and wants %u", session->held.count,
+                 session->capacity);
     uint32_t entry = roster_find (&core->roster, session->worker);
-    sim_check (self, !core->roster.workers.pool [entry].draining, "S12",
-               "a worker that drains is given task %lu", reply->id);
+    sim_promise (self, !core->roster.workers.pool [entry].draining, "S12",
+                 "a worker that drains is given task %lu", reply->id);
     sim_share_given (self, reply);
     sim_pause_given (self, reply);
     sim_step_given (self, reply);
@@ -469,13 +472,13 @@ s_judge_missed (sim_t *self, const reply_t *reply)
     const sessions_t *sessions = &self->broker.core->sessions;
     int64_t lease = pace_patience (&sessions->pace);
     int64_t silent = self->broker.now - known->heard_at;
-    sim_check (self, silent >= lease && silent >= s_granted (self, known), "L2",
-               "session %u is missed after %ld ms", reply->session, silent);
+    sim_promise (self, silent >= lease && silent >= s_granted (self, known), "L2",
+                 "session %u is missed after %ld ms", reply->session, silent);
     const sim_link_t *link = &self->links [known->link];
     if (link->number != known->number)
         return;
-    sim_check (self, link->up_there == link->up_first, "L2",
-               "session %u is missed while its word stands at the door", reply->session);
+    sim_promise (self, link->up_there == link->up_first, "L2",
+                 "session %u is missed while its word stands at the door", reply->session);
     for (uint32_t at = link->up_first; at < link->up_next; at++) {
         if (link->up [at % SIM_UP].command == STP_RESULT)
             sim_seen (self, RARE_LEASE_IN_FLIGHT);
@@ -523,8 +526,8 @@ s_own_words (sim_t *self, const reply_t *reply, stint_bytes_t text)
     if (index == 1 || index == 2)
         sim_seen (self, index == 1 ? RARE_EXPIRED : RARE_DEADLINE);
     const task_t *task = index == 1 ? sim_task (self, reply->id) : NULL;
-    sim_check (self, !task || task->attempts == 0, "S9", "task %lu has begun and expired",
-               reply->id);
+    sim_promise (self, !task || task->attempts == 0, "S9", "task %lu has begun and expired",
+                 reply->id);
     return index < 9;
 }
 
@@ -539,9 +542,9 @@ s_read_body (sim_t *self, sim_said_t *said)
     stint_bytes_t bytes = sim_broker_fetch (reply->place, self);
     bool failure = reply->command == STP_OUTCOME && reply->state != STINT_DONE;
     bool whole = sim_body_read (self, bytes, failure, &said->body);
-    sim_check (self,
-               whole || (reply->command == STP_OUTCOME && s_own_words (self, reply, bytes)),
-               "S2", "the bytes of task %lu are not what was sent", reply->id);
+    sim_promise (
+        self, whole || (reply->command == STP_OUTCOME && s_own_words (self, reply, bytes)),
+        "S2", "the bytes of task %lu are not what was sent", reply->id);
 }
 
 void
@@ -611,22 +614,22 @@ s_judge_outcome (sim_t *self, const sim_said_t *said)
         sim_seen (self, RARE_EMPTY_PLACE);
         return;
     }
-    sim_check (self, !fence || said->body.of == reply->id, "S2",
-               "task %lu has a result of task %lu", reply->id, said->body.of);
-    sim_check (self, reply->state != STINT_DONE || fence, "S5",
-               "the result of task %lu is gone", reply->id);
+    sim_promise (self, !fence || said->body.of == reply->id, "S2",
+                 "task %lu has a result of task %lu", reply->id, said->body.of);
+    sim_promise (self, reply->state != STINT_DONE || fence, "S5",
+                 "the result of task %lu is gone", reply->id);
     sim_truth_told (self, reply->id, (uint8_t) reply->state, fence, said->body.nonce);
     if (!reply->batch)
         return;
     uint64_t batch = sim_restore_batch (self, reply->batch);
     sim_truth_t *truth = sim_truth_of (self, reply->id);
-    sim_check (self,
-               !truth->position
-                   || (truth->batch == batch
-                       && (truth->position == reply->cursor
-                           || (truth->retried && truth->position < reply->cursor))),
-               "S10", "task %lu is outcome %lu, then %lu", reply->id, truth->position,
-               reply->cursor);
+    sim_promise (self,
+                 !truth->position
+                     || (truth->batch == batch
+                         && (truth->position == reply->cursor
+                             || (truth->retried && truth->position < reply->cursor))),
+                 "S10", "task %lu is outcome %lu, then %lu", reply->id, truth->position,
+                 reply->cursor);
     if (truth->position)
         sim_seen (self,
                   truth->position == reply->cursor ? RARE_OUTCOME_AGAIN : RARE_TOLD_TWICE);
@@ -638,8 +641,8 @@ void
 sim_truth_leaves (sim_t *self, const sim_said_t *said)
 {
     const reply_t *reply = &said->reply;
-    sim_check (self, !reply->durable || said->gate <= self->disk.confirmed, "S16",
-               "an answer leaves before block %lu is durable", said->gate);
+    sim_promise (self, !reply->durable || said->gate <= self->disk.confirmed, "S16",
+                 "an answer leaves before block %lu is durable", said->gate);
     if (reply->command == STP_OUTCOME && reply->request >> 56 != SIM_STEP_REQUEST)
         s_judge_outcome (self, said);
     if (reply->command == STP_TASK)
@@ -647,6 +650,6 @@ sim_truth_leaves (sim_t *self, const sim_said_t *said)
     if (reply->command == STP_ACCEPTED)
         sim_depend_leaves (self, reply);
     bool taken = reply->command == STP_ERROR && strcmp (reply->code, "taken") == 0;
-    sim_check (self, !taken || !journal_push_gate (self->broker.journal, reply->id), "S3",
-               "a refusal names task %lu, whose push is not durable", reply->id);
+    sim_promise (self, !taken || !journal_push_gate (self->broker.journal, reply->id), "S3",
+                 "a refusal names task %lu, whose push is not durable", reply->id);
 }

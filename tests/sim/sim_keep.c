@@ -31,14 +31,15 @@ sim_keep_taken (sim_t *self, const sim_message_t *message, uint64_t first)
 {
     const task_t *task = sim_task (self, first);
     bool keeps = message->batch && (s_batch (self, message->batch)->flags & BATCH_KEEPS);
-    sim_check (self, !message->before || !message->batch || task->number == message->before,
-               "S25", "task %lu is number %u of its batch and was to be %lu", first,
-               task->number, message->before);
+    sim_promise (self,
+                 !message->before || !message->batch || task->number == message->before,
+                 "S25", "task %lu is number %u of its batch and was to be %lu", first,
+                 task->number, message->before);
     for (uint32_t index = 0; index < message->item_count; index++) {
         sim_truth_t *truth = &self->truths [message->items [index].body.of];
         truth->sum = sim_task (self, first + index)->sum;
         truth->kept = false;
-        sim_check (self, keeps == (truth->sum > 0), "S25", "task %lu has the sum %u",
+        sim_audit (self, keeps == (truth->sum > 0), "S25", "task %lu has the sum %u",
                    first + index, truth->sum);
     }
 }
@@ -54,16 +55,16 @@ sim_keep_look (sim_t *self, sim_truth_t *truth, const task_t *task)
     uint64_t keep = groups_settings (&self->broker.core->groups, batch->group).keep_results;
     bool keeps =
         batch->id && batch->again == 0 && batch_keeps (batch, self->broker.now, keep);
-    sim_check (self, !truth->kept || !batch->id || (batch->flags & BATCH_KEEPS), "S25",
-               "batch %lu was to keep its results, and does not", truth->set);
+    sim_promise (self, !truth->kept || !batch->id || (batch->flags & BATCH_KEEPS), "S25",
+                 "batch %lu was to keep its results, and does not", truth->set);
     if (!task) {
-        sim_check (self, !truth->kept || !keeps || truth->dropped, "S25",
-                   "batch %lu keeps its results, and task %lu is gone", truth->set,
-                   truth->id);
+        sim_promise (self, !truth->kept || !keeps || truth->dropped, "S25",
+                     "batch %lu keeps its results, and task %lu is gone", truth->set,
+                     truth->id);
         return;
     }
     truth->kept = keeps;
-    sim_check (self, task->sum == truth->sum, "S25", "the sum of task %lu was %u and is %u",
+    sim_audit (self, task->sum == truth->sum, "S25", "the sum of task %lu was %u and is %u",
                truth->id, truth->sum, (uint32_t) task->sum);
     if (!task_ended (task->state) || task->holder > 0 || !task->batch)
         return;

@@ -44,12 +44,12 @@ sim_keys_taken (sim_t *self, const sim_truth_t *truth)
     if (!truth->terms.key || (!settings.key_tasks && !settings.key_bytes))
         return;
     s_held_t held = s_held (self, truth->group, truth->terms.key);
-    sim_check (self, !settings.key_tasks || held.tasks <= settings.key_tasks, "S12",
-               "a push is taken, and its key has %lu tasks of %lu", held.tasks,
-               settings.key_tasks);
-    sim_check (self, !settings.key_bytes || held.bytes <= settings.key_bytes, "S12",
-               "a push is taken, and its key has %lu bytes of %lu", held.bytes,
-               settings.key_bytes);
+    sim_promise (self, !settings.key_tasks || held.tasks <= settings.key_tasks, "S12",
+                 "a push is taken, and its key has %lu tasks of %lu", held.tasks,
+                 settings.key_tasks);
+    sim_promise (self, !settings.key_bytes || held.bytes <= settings.key_bytes, "S12",
+                 "a push is taken, and its key has %lu bytes of %lu", held.bytes,
+                 settings.key_bytes);
 }
 
 void
@@ -64,9 +64,10 @@ sim_keys_full (sim_t *self, const sim_message_t *message, const reply_t *reply)
     for (uint32_t index = 0; index < message->item_count; index++)
         held.bytes += sim_body_size (self, &message->items [index].body);
     held.tasks += message->item_count;
-    sim_check (self,
-               (settings.key_tasks && held.tasks > settings.key_tasks)
-                   || (settings.key_bytes && held.bytes > settings.key_bytes),
-               "S12", "a push is not taken, and its key would have %lu tasks and %lu bytes",
-               held.tasks, held.bytes);
+    sim_promise (self,
+                 (settings.key_tasks && held.tasks > settings.key_tasks)
+                     || (settings.key_bytes && held.bytes > settings.key_bytes),
+                 "S12",
+                 "a push is not taken, and its key would have %lu tasks and %lu bytes",
+                 held.tasks, held.bytes);
 }

@@ -66,12 +66,13 @@ s_receive (sim_t *self, world_t *world, const reply_t *reply, uint64_t first, in
 {
     int64_t now = self->broker.now;
     known_t *task = s_known (world, reply->id), *end = world->tasks + world->count;
-    sim_check (self, !task->ended && task->until <= now, "S43",
-               "task %lu is given out although it is leased or ended", task->id);
+    sim_promise (self, !task->ended && task->until <= now, "S43",
+                 "task %lu is given out although it is leased or ended", task->id);
     for (const known_t *other = world->tasks; task->order && other < end; other++) {
         bool apart = other->order == task->order && !other->ended && other->fence < first;
-        sim_check (self, !apart || other >= task, "S44",
-                   "task %lu is given out beside or before task %lu", task->id, other->id);
+        sim_promise (self, !apart || other >= task, "S44",
+                     "task %lu is given out beside or before task %lu", task->id,
+                     other->id);
     }
     task->before = task->fence;
     task->fence = reply->fence;
@@ -118,8 +119,8 @@ s_take (sim_t *self, world_t *world, uint64_t lease_ms)
     for (int tries = 0; repeated == 0 && tries < 100; tries++)
         repeated = s_send_take (self, ticket, most, lease_ms, again);
     for (size_t at = 0; at < count; at++) {
-        sim_check (self, repeated == count && again [at].fence == tasks [at].fence, "S43",
-                   "a repeated take does not get the lease of task %lu", tasks [at].id);
+        sim_promise (self, repeated == count && again [at].fence == tasks [at].fence, "S43",
+                     "a repeated take does not get the lease of task %lu", tasks [at].id);
         s_known (world, tasks [at].id)->until = self->broker.now + (int64_t) lease_ms;
     }
 }
@@ -144,7 +145,7 @@ s_change (sim_t *self, known_t *task, uint64_t lease_ms)
     int64_t now = self->broker.now, until = keeps ? now + (int64_t) lease_ms : 0;
     stint_item_t item = {.id = task->id, .fence = task->before, .delay = lease_ms};
     //  "delete" also works after the end of a lease (PROTOCOL.md, "Timed leases")
-    sim_check (
+    sim_promise (
         self, act == 4 || s_send_change (self, operations [act], &item, false)->count == 0,
         "S43", "an earlier receipt of task %lu works for %s", task->id, operations [act]);
     item.fence = task->fence;
@@ -155,8 +156,8 @@ s_change (sim_t *self, known_t *task, uint64_t lease_ms)
         task->ended = ends && (!row->id || task_ended (row->state));
         return;
     }
-    sim_check (self, reply->count == 1 || (task->until <= now && act != 4), "S43",
-               "the receipt of task %lu is refused for %s", task->id, operations [act]);
+    sim_promise (self, reply->count == 1 || (task->until <= now && act != 4), "S43",
+                 "the receipt of task %lu is refused for %s", task->id, operations [act]);
     if (reply->count == 1)
         *task = (known_t){task->id, task->fence, task->before, until, task->order, ends};
 }
@@ -182,9 +183,9 @@ sim_lease_live (sim_t *self)
     gateway_pass (self, (int64_t) LEASE_MOST * STEP_MS + LEASES_GRACE_MS);
     for (const known_t *task = world.tasks; task < world.tasks + world.count; task++) {
         const task_t *row = s_task (self, task->id);
-        sim_check (self,
-                   row->state != STINT_RUNNING
-                       && task->ended == (!row->id || task_ended (row->state)),
-                   "S43", "task %lu is lost, not ended, or leased for ever", task->id);
+        sim_promise (self,
+                     row->state != STINT_RUNNING
+                         && task->ended == (!row->id || task_ended (row->state)),
+                     "S43", "task %lu is lost, not ended, or leased for ever", task->id);
     }
 }

@@ -240,10 +240,10 @@ s_judge_lost (sim_t *self, const sim_grant_t *grant, const locker_t *holder)
     bool ended = holder->task && !s_runs (self, holder);
     if (ended && silent < lease)
         sim_seen (self, RARE_LOCK_ENDED);
-    sim_check (self, silent >= lease || ended, "S8", "%s is taken back after %ld ms", name,
-               silent);
-    sim_check (self, holder->until == broker->now + s_locks [grant->name].delay_ms, "S8",
-               "%s is lost, and free in %ld ms", name, holder->until - broker->now);
+    sim_promise (self, silent >= lease || ended, "S8", "%s is taken back after %ld ms",
+                 name, silent);
+    sim_promise (self, holder->until == broker->now + s_locks [grant->name].delay_ms, "S8",
+                 "%s is lost, and free in %ld ms", name, holder->until - broker->now);
 }
 
 //  Notes a message that renews the lease of a holder. The lease must last from now on, and
@@ -272,9 +272,9 @@ s_look_at (sim_t *self, sim_grant_t *grant, const sim_message_t *message, uint32
 {
     const locker_t *holder = s_holder (self, grant->name, grant->token);
     if (!holder) {
-        sim_check (self, s_may_end (self, grant, message, session), "S8",
-                   "%s is not held under token %lx any more", s_locks [grant->name].name,
-                   grant->token);
+        sim_promise (self, s_may_end (self, grant, message, session), "S8",
+                     "%s is not held under token %lx any more", s_locks [grant->name].name,
+                     grant->token);
         if (message && message->setting == BREAK)
             sim_seen (self, RARE_LOCK_BROKEN);
         if (!message && grant->timed)
@@ -282,14 +282,14 @@ s_look_at (sim_t *self, sim_grant_t *grant, const sim_message_t *message, uint32
         *grant = (sim_grant_t){0};
         return;
     }
-    sim_check (self, holder->timed == grant->timed && !(holder->timed && holder->until),
+    sim_audit (self, holder->timed == grant->timed && !(holder->timed && holder->until),
                "S8", "the lease of %s depends on a session", s_locks [grant->name].name);
     s_note_renewal (self, grant, message, session);
     bool keeps = message && !message->broken && message->command == STP_LOCK
                  && message->setting == KEEP && message->id == grant->token
                  && message->producer == grant->owner
                  && !core_has_left (self->broker.core, session);
-    sim_check (self, !keeps || holder->until || holder->session == session, "S8",
+    sim_audit (self, !keeps || holder->until || holder->session == session, "S8",
                "%s is awaited, and its holder is back", s_locks [grant->name].name);
     if (holder->until && !grant->until)
         s_judge_lost (self, grant, holder);
@@ -337,8 +337,8 @@ s_judge_order (sim_t *self, uint8_t name, const locker_t *holder)
         if (owner == holder->owner)
             return;
         uint32_t slot = locks_locker (locks, holder->lock, owner);
-        sim_check (self, !slot || locks->lockers.pool [slot].token, "S9",
-                   "%s was not given to the first in its line", s_locks [name].name);
+        sim_promise (self, !slot || locks->lockers.pool [slot].token, "S9",
+                     "%s was not given to the first in its line", s_locks [name].name);
     }
 }
 
@@ -355,11 +355,11 @@ s_note (sim_t *self, uint8_t name, const locker_t *holder, bool recovered)
         return;
     if (!recovered)
         s_judge_order (self, name, holder);
-    sim_check (self, room < SIM_GRANTS, "S8", "%s is held by too many",
-               s_locks [name].name);
-    sim_check (self, recovered || holder->token > self->tokens [name], "S8",
-               "%s has token %lx behind %lx", s_locks [name].name, holder->token,
-               self->tokens [name]);
+    sim_promise (self, room < SIM_GRANTS, "S8", "%s is held by too many",
+                 s_locks [name].name);
+    sim_promise (self, recovered || holder->token > self->tokens [name], "S8",
+                 "%s has token %lx behind %lx", s_locks [name].name, holder->token,
+                 self->tokens [name]);
     if (holder->token > self->tokens [name])
         self->tokens [name] = holder->token;
     self->grants [room] =
@@ -384,11 +384,11 @@ s_judge_value (sim_t *self, uint8_t name, const lock_t *lock, const sim_message_
         return;
     bool puts = message && message->command == STP_LOCK && message->setting == PUT;
     const locker_t *holder = s_holder (self, name, lock->writer);
-    sim_check (self, puts && message->id == lock->writer && holder && !holder->until, "S8",
-               "the value of %s is written under token %lx", s_locks [name].name,
-               lock->writer);
-    sim_check (self, memcmp (lock->value, &lock->writer, 8) == 0, "S4",
-               "the value of %s is another one", s_locks [name].name);
+    sim_promise (self, puts && message->id == lock->writer && holder && !holder->until,
+                 "S8", "the value of %s is written under token %lx", s_locks [name].name,
+                 lock->writer);
+    sim_promise (self, memcmp (lock->value, &lock->writer, 8) == 0, "S4",
+                 "the value of %s is another one", s_locks [name].name);
     sim_seen (self, RARE_LOCK_VALUE);
 }
 
@@ -398,8 +398,8 @@ s_note_all (sim_t *self, const sim_message_t *message, bool recovered)
     const locks_t *locks = &self->broker.core->locks;
     for (uint8_t name = 0; name < SIM_LOCKS; name++) {
         const lock_t *lock = s_lock (self, name);
-        sim_check (self, lock->holders.count <= s_locks [name].most, "S8",
-                   "%s is held by %u at once", s_locks [name].name, lock->holders.count);
+        sim_promise (self, lock->holders.count <= s_locks [name].most, "S8",
+                     "%s is held by %u at once", s_locks [name].name, lock->holders.count);
         const locker_t *pool = locks->lockers.pool;
         for (uint32_t at = lock->holders.head; at; at = pool [at].node.next)
             s_note (self, name, &pool [at], recovered);
@@ -446,9 +446,9 @@ sim_lock_recovered (sim_t *self)
     for (uint32_t at = 0; at < SIM_GRANTS; at++) {
         const sim_grant_t *grant = &self->grants [at];
         const locker_t *holder = s_holder (self, grant->name, grant->token);
-        sim_check (self, !grant->told || (holder && holder->timed == grant->timed), "S8",
-                   "token %lx of %s was told, and a crash has lost it", grant->token,
-                   s_locks [grant->name].name);
+        sim_promise (self, !grant->told || (holder && holder->timed == grant->timed), "S8",
+                     "token %lx of %s was told, and a crash has lost it", grant->token,
+                     s_locks [grant->name].name);
     }
     memset (self->grants, 0, sizeof self->grants);
     s_note_all (self, NULL, true);

@@ -1,4 +1,4 @@
-//  sim: runs simulated worlds and reports broken promises
+//  sim: runs simulated worlds and reports their failures
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  usage: sim [--seed N] [--seeds N] [--seconds S] [--events N] [--recoveries N]
@@ -6,11 +6,12 @@
 //
 //  Runs one simulation for each of N seeds, beginning with --seed or a random one. More
 //  seeds follow until the given numbers of seconds, events and recoveries are reached,
-//  but not after --within seconds. When the broker breaks a guarantee, the program prints
-//  the shortest run that shows it, and exits with 1. It also exits with 1 if a rare event
-//  never occurred in a long enough run. --seed without other options prints all events of
-//  that simulation. --go-on lists all failing simulations instead of stopping at the
-//  first. --mutant prints the result in one line.
+//  but not after --within seconds. When a check fails, the program prints the shortest run
+//  that shows it and the kind of the check (sim_check.h), and exits with 1. It also exits
+//  with 1 if a rare event never occurred in a long enough run. --seed without other options
+//  prints all events of that simulation. --go-on lists all failing simulations instead of
+//  stopping at the first. --mutant prints a failure in one line: the number of worlds, the
+//  damage, the rule, the kind, and the description.
 
 #include "common/os/stint_log.h"
 #include "tests/sim/sim_shrink.h"
@@ -41,7 +42,7 @@ typedef struct {
     uint64_t processes;   //  Number of parallel processes
     bool seeded;          //  A seed was given
     bool amount;          //  An amount of work was given
-    bool going_on;        //  Continue after a broken promise
+    bool going_on;        //  Continue after a failure
     bool mutant;          //  Print only one line
 } s_options_t;
 
@@ -49,9 +50,8 @@ typedef struct {
 
 typedef struct {
     sim_counts_t counts;
-    uint64_t failed;  //  Seed with a broken promise; 0: none
-    char promise [16];
-    char fault [240];
+    uint64_t failed;        //  First seed that has failed; 0: none
+    sim_failure_t failure;  //  Failure of that seed
 } s_report_t;
 
 //  ---------------------------------------------------------------------------------
@@ -62,11 +62,11 @@ static sigjmp_buf s_guard;
 static time_t s_world_seconds;  //  CPU time after which a world hangs
 
 static void
-s_caught (const char *promise, const char *text, const char *file, unsigned line)
+s_caught (const char *cause, const char *text, const char *file, unsigned line)
 {
-    s_world->promise = promise;
-    s_world->counts.broken [sim_damage (promise)]++;
-    snprintf (s_world->fault, sizeof s_world->fault, "%s (%s:%u)", text, file, line);
+    char located [sizeof s_world->failure.text];
+    snprintf (located, sizeof located, "%s (%s:%u)", text, file, line);
+    sim_fail (s_world, SIM_CRASHED, cause, located);
     siglongjmp (s_guard, 1);
 }
 
@@ -148,22 +148,13 @@ s_repeats (sim_t *world, const sim_plan_t *plan)
     bool well = sim_guarded (world, plan);
     world->counts = *counts;
     free (counts);
-    if (well && hash != world->hash) {
-        world->promise = "repeat";
-        snprintf (world->fault, sizeof world->fault, "the seed tells another story");
-        well = false;
-    }
-    if (!well)
-        world->counts.broken [sim_damage (world->promise)]++;
-    return well;
-}
-
-static void
-s_report (s_report_t *report, const sim_t *world, uint64_t seed)
-{
-    report->failed = seed;
-    snprintf (report->promise, sizeof report->promise, "%s", world->promise);
-    snprintf (report->fault, sizeof report->fault, "%s", world->fault);
+    if (well && hash == world->hash)
+        return true;
+    sim_failure_t failure = world->failure;
+    if (well)
+        failure = (sim_failure_t){SIM_AUDIT, "repeat", "the seed tells another story"};
+    sim_fail (world, failure.kind, failure.rule, failure.text);
+    return false;
 }
 
 //  Returns true when a process, whose next seed is `seed`, has done its share of the work.
@@ -193,13 +184,14 @@ s_run (const s_options_t *options, uint32_t part, s_report_t *report)
         bool well = sim_guarded (world, &plan);
         if (well && seed % 512 == 0)
             well = s_repeats (world, &plan);
-        if (!well && !report->failed)
-            s_report (report, world, seed);
+        if (!well && !report->failed) {
+            report->failed = seed;
+            report->failure = world->failure;
+        }
         if (!well && !options->going_on)
             break;
         if (!well)
-            fprintf (stderr, "sim: seed %lu breaks %s: %s\n", seed, world->promise,
-                     world->fault);
+            sim_failure_print (&world->failure, seed, stderr);
     }
     report->counts = world->counts;
 }
@@ -262,8 +254,7 @@ s_gather (const s_options_t *options, s_report_t *sum)
             s_add (&sum->counts, &report.counts);
             if (report.failed && !sum->failed) {
                 sum->failed = report.failed;
-                memcpy (sum->promise, report.promise, sizeof sum->promise);
-                memcpy (sum->fault, report.fault, sizeof sum->fault);
+                sum->failure = report.failure;
                 for (uint32_t other = 0; other < options->processes; other++) {
                     if (pids [other] > 0 && !options->going_on)
                         kill (pids [other], SIGKILL);
@@ -274,12 +265,12 @@ s_gather (const s_options_t *options, s_report_t *sum)
     return whole;
 }
 
-//  Prints the events that lead to the first violated guarantee.
+//  Prints the events that lead to the first failure.
 
 static void
 s_tell (const s_report_t *sum)
 {
-    printf ("sim: seed %lu breaks %s: %s\n", sum->failed, sum->promise, sum->fault);
+    sim_failure_print (&sum->failure, sum->failed, stdout);
     fflush (stdout);  //  Shrinking can take minutes
     sim_plan_t plan;
     sim_t *world = s_new_world ();
@@ -287,6 +278,8 @@ s_tell (const s_report_t *sum)
     sim_draw (&plan, sum->failed);
     if (!sim_guarded (world, &plan))
         sim_shrink (world, &plan);
+    else
+        printf ("sim: %s\n", sim_kind_advice (sum->failure.kind));
     printf ("sim: this story again: sim --seed %lu\n", sum->failed);
 }
 
@@ -396,13 +389,15 @@ main (int argc, char **argv)
     s_report_t sum = {0};
     bool whole = s_gather (&options, &sum);
     if (!whole && !sum.failed) {
-        printf ("sim: FAILED: a process has ended without a word\n");
+        printf ("%s a process has ended without a report\n",
+                options.mutant ? "0 otherwise exit crash" : "sim: FAILED: crash:");
         return 1;
     }
     if (!options.mutant)
         return s_judge (&options, &sum, s_clock () - began);
     if (sum.failed)
-        printf ("%lu %s %s %s\n", sum.counts.worlds,
-                sim_damage_name (sim_damage (sum.promise)), sum.promise, sum.fault);
+        printf ("%lu %s %s %s %s\n", sum.counts.worlds,
+                sim_damage_name (sim_damage (sum.failure.rule)), sum.failure.rule,
+                sim_kind_name (sum.failure.kind), sum.failure.text);
     return sum.failed ? 1 : 0;
 }

@@ -122,8 +122,8 @@ static void
 s_judge_cancelled (sim_t *self, const task_t *before, const task_t *task)
 {
     sim_truth_t *truth = sim_truth_of (self, before->id);
-    sim_check (self, task && task->state == STINT_CANCELLED, "S17",
-               "task %lu was to be cancelled and is not", before->id);
+    sim_promise (self, task && task->state == STINT_CANCELLED, "S17",
+                 "task %lu was to be cancelled and is not", before->id);
     sim_seen (self, RARE_CANCEL_MANY);
     if (truth)
         truth->adopter = 0;
@@ -137,9 +137,9 @@ s_judge_retried (sim_t *self, const sim_message_t *message, const task_t *before
                  const task_t *task)
 {
     sim_truth_t *truth = sim_truth_of (self, before->id);
-    sim_check (self, task && (task->state == STINT_READY || task->state == STINT_BLOCKED),
-               "S17", "task %lu was to be retried and is not", before->id);
-    sim_check (self,
+    sim_promise (self, task && (task->state == STINT_READY || task->state == STINT_BLOCKED),
+                 "S17", "task %lu was to be retried and is not", before->id);
+    sim_audit (self,
                task->failures == 0 && task->lost == 0 && task->attempts == before->attempts
                    && task->fence == before->fence
                    && task->payload.size == before->payload.size,
@@ -162,7 +162,7 @@ static void
 s_judge_dropped (sim_t *self, const task_t *before, const task_t *task)
 {
     sim_truth_t *truth = sim_truth_of (self, before->id);
-    sim_check (self, !task, "S17", "task %lu was to be dropped and is there", before->id);
+    sim_promise (self, !task, "S17", "task %lu was to be dropped and is there", before->id);
     sim_seen (self, RARE_DROP_ASKED);
     sim_children_changed (self, before, STP_DROP);
     if (truth)
@@ -215,9 +215,9 @@ s_judge_left_behind (sim_t *self, const task_t *task)
         !source || task_ended (source->state) || s_is_doomed (&core->depends, source->id);
     if (over || follows || limited)
         return;
-    sim_check (self, unique, "S21",
-               "task %lu remains cancelled, and task %lu before it was retried", task->id,
-               broken >> 1);
+    sim_predict (self, unique, "S21",
+                 "task %lu remains cancelled, and task %lu before it was retried", task->id,
+                 broken >> 1);
     if (s_is_affected (self, source->id))  //  Since an earlier retry, the key may be free
         sim_unique_left_out (self, task->id);
 }
@@ -238,9 +238,10 @@ s_judge_followers (sim_t *self, const sim_message_t *message)
             continue;
         }
         const sim_truth_t *truth = sim_truth_of (self, before->id);
-        sim_check (self, !truth || sim_depend_waits (truth), "S21",
-                   "task %lu was brought back by others and depends on none", before->id);
-        sim_check (self, task, "S17", "task %lu was to be retried and is gone", before->id);
+        sim_promise (self, !truth || sim_depend_waits (truth), "S21",
+                     "task %lu was brought back by others and depends on none", before->id);
+        sim_promise (self, task, "S17", "task %lu was to be retried and is gone",
+                     before->id);
         s_judge_retried (self, message, before, task);
         sim_seen (self, RARE_AFTER_FOLLOWS);
         count += (!message->more || s_is_in_range (self->broker.core, message, task))
@@ -287,8 +288,8 @@ s_judge_bound (sim_t *self, const sim_message_t *message, const reply_t *reply)
         return;
     uint64_t highest = self->broker.core->next_id - 1;
     uint64_t bound = message->count && message->count < highest ? message->count : highest;
-    sim_check (self, reply->bound == bound && reply->id <= bound, "S17",
-               "a selection up to task %lu has the bound %lu", bound, reply->bound);
+    sim_promise (self, reply->bound == bound && reply->id <= bound, "S17",
+                 "a selection up to task %lu has the bound %lu", bound, reply->bound);
     if (message->setting == STINT_RETRYING && reply->count > 0)
         sim_seen (self, RARE_CANCEL_RETRYING);
 }
@@ -301,8 +302,8 @@ s_judge_restarted (sim_t *self, const sim_message_t *message, const reply_t *rep
 {
     if (!s_waited || !reply || reply->count == 0)
         return 0;
-    sim_check (self, sim_task (self, message->id)->until <= self->broker.now, "S17",
-               "task %lu was retried, and still waits", message->id);
+    sim_promise (self, sim_task (self, message->id)->until <= self->broker.now, "S17",
+                 "task %lu was retried, and still waits", message->id);
     sim_steps_t *known = sim_steps_find (self, message->id);
     if (known)
         known->parted = 0;
@@ -319,13 +320,13 @@ s_judge_hastened (sim_t *self, const sim_message_t *message, const reply_t *repl
     sim_truth_t *truth = sim_truth_of (self, message->id);
     if (!reply || !truth || task->state == STINT_RUNNING)
         return;
-    sim_check (self, task->state == STINT_READY || task->state == STINT_DELAYED, "S17",
-               "task %lu is started, and is %s", task->id,
-               stint_state_name ((stint_state_t) task->state));
-    sim_check (self,
-               (task->state == STINT_READY || task->until <= self->broker.now)
-                   && (task->until > 0 || task->attempts > 0),
-               "S9", "task %lu is started, and is not at the front", task->id);
+    sim_promise (self, task->state == STINT_READY || task->state == STINT_DELAYED, "S17",
+                 "task %lu is started, and is %s", task->id,
+                 stint_state_name ((stint_state_t) task->state));
+    sim_predict (self,
+                 (task->state == STINT_READY || task->until <= self->broker.now)
+                     && (task->until > 0 || task->attempts > 0),
+                 "S9", "task %lu is started, and is not at the front", task->id);
     truth->hastened = true;
     sim_seen (self, RARE_HASTENED);
 }
@@ -358,8 +359,8 @@ sim_many_after (sim_t *self, const sim_message_t *message)
                 count += !s_is_doomed (depends, before->id);
                 continue;
             }
-            sim_check (self, task && (task->state == before->state || freed), "S17",
-                       "task %lu was not asked for, and changes", before->id);
+            sim_promise (self, task && (task->state == before->state || freed), "S17",
+                         "task %lu was not asked for, and changes", before->id);
             continue;
         }
         if (message->command == STP_RETRY && task && task->state == before->state) {
@@ -381,7 +382,8 @@ sim_many_after (sim_t *self, const sim_message_t *message)
                  && (message->setting == STINT_READY || message->setting == STINT_DELAYED);
     uint64_t changed = count + s_judge_followers (self, message)
                        + s_judge_restarted (self, message, reply);
-    sim_check (self, !reply || reply->count == changed || (freed && reply->count > changed),
-               "S17", "%lu tasks were changed, of %lu", reply->count, changed);
-    sim_check (self, count <= MANY_MAX, "S12", "%lu tasks were changed at once", count);
+    sim_predict (self,
+                 !reply || reply->count == changed || (freed && reply->count > changed),
+                 "S17", "%lu tasks were changed, of %lu", reply->count, changed);
+    sim_audit (self, count <= MANY_MAX, "S12", "%lu tasks were changed at once", count);
 }

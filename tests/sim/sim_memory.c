@@ -82,10 +82,10 @@ sim_memory_after (sim_t *self)
     uint64_t most = core->limits.tables_max;
     if (most == 0)
         return;
-    sim_check (
+    sim_predict (
         self, !s_before.pushes || core->next_id == s_before.next_id || s_before.used < most,
         "S12", "a push was taken with %lu of %lu bytes in use", s_before.used, most);
-    sim_check (self, footprint_durable (core) <= most + most / 4, "S12",
+    sim_audit (self, footprint_durable (core) <= most + most / 4, "S12",
                "the tables have %lu bytes, which a budget of %lu cannot open",
                footprint_durable (core), most);
 }

@@ -122,9 +122,9 @@ void
 sim_needs_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
 {
     uint8_t needs = truth->terms.needs;
-    sim_check (self, !needs || s_fits (self, reply->session, needs, true), "S12",
-               "task %lu needs %s of a worker that offers %s", reply->id,
-               s_needs [needs].text, sim_needs_offered (s_known [reply->session]));
+    sim_promise (self, !needs || s_fits (self, reply->session, needs, true), "S12",
+                 "task %lu needs %s of a worker that offers %s", reply->id,
+                 s_needs [needs].text, sim_needs_offered (s_known [reply->session]));
 }
 
 //  Returns a bit for each need that the tasks of a group have.
@@ -154,8 +154,8 @@ sim_needs_full (sim_t *self, const sim_message_t *message, const reply_t *reply)
         groups_find (&core->groups, stint_bytes_of (sim_groups [message->group]));
     int count = __builtin_popcount (
         (s_needs_of (core, group, false) | 1u << message->terms.needs) >> 1);
-    sim_check (self, core->limits.needs && count > (int) core->limits.needs, "S12",
-               "a push is refused, and its group would have %d different needs", count);
+    sim_predict (self, core->limits.needs && count > (int) core->limits.needs, "S12",
+                 "a push is refused, and its group would have %d different needs", count);
 }
 
 void
@@ -166,7 +166,7 @@ sim_needs_fit_old (sim_t *self)
     for (uint32_t group = 1; core->limits.needs && group <= core->groups.groups.used;
          group++)
         count += __builtin_popcount (s_needs_of (core, group, true));
-    sim_check (self, count <= (int) core->limits.needs, "C4",
+    sim_audit (self, count <= (int) core->limits.needs, "C4",
                "tasks have %d different needs, which a broker cannot hold", count);
 }
 

@@ -16,18 +16,18 @@ s_judge (sim_t *self, uint64_t id, uint64_t running, const task_note_t *note)
     if (!truth)
         return;
     if (!note) {
-        sim_check (self,
-                   !running || truth->said_fence != running || self->broker.notes_full,
-                   "S18", "what the attempt of task %lu said is not kept", id);
+        sim_promise (self,
+                     !running || truth->said_fence != running || self->broker.notes_full,
+                     "S18", "what the attempt of task %lu said is not kept", id);
         return;
     }
     const uint64_t words [] = {id, running, truth->said};
-    sim_check (self, running && truth->said_fence == running && note->done == truth->said,
-               "S18", "task %lu is shown at %u, and its attempt said %u", id, note->done,
-               truth->said);
-    sim_check (self,
-               note->size == sizeof words && memcmp (note->text, words, sizeof words) == 0,
-               "S18", "task %lu is shown with the words of another attempt", id);
+    sim_promise (self, running && truth->said_fence == running && note->done == truth->said,
+                 "S18", "task %lu is shown at %u, and its attempt said %u", id, note->done,
+                 truth->said);
+    sim_promise (
+        self, note->size == sizeof words && memcmp (note->text, words, sizeof words) == 0,
+        "S18", "task %lu is shown with the words of another attempt", id);
 }
 
 static void
@@ -54,7 +54,7 @@ sim_note_taken (sim_t *self, const sim_message_t *message)
         }
     }
     if (last)
-        sim_check (self, task_notes_find (notes, last), "S18",
+        sim_audit (self, task_notes_find (notes, last), "S18",
                    "what the attempt of task %lu says is not kept", last);
     if (last && notes->notes.count == notes->notes.capacity)
         self->broker.notes_full = true;
@@ -120,7 +120,7 @@ s_read_task (sim_t *self, stint_reader_t *reader)
         else
             stint_read_skip (reader);
     }
-    sim_check (self, !reader->bad, "S18", "the answer about task %lu is broken", id);
+    sim_promise (self, !reader->bad, "S18", "the answer about task %lu is broken", id);
     s_judge (self, id, running ? fence : 0, noted ? &note : NULL);
     if (noted)
         sim_seen (self, RARE_NOTE_SHOWN);

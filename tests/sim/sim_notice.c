@@ -97,7 +97,7 @@ sim_notice_after (sim_t *self, const sim_message_t *message, uint32_t session)
                                                                          : RARE_BATCH_GONE);
     else if (message->command == STP_READY) {
         //  Attempts in the first READY, which was lost, would count as given up
-        sim_check (self,
+        sim_audit (self,
                    before->joined || message->sequence == 0
                        || core->sessions.sessions.pool [session].worker == 0,
                    "L2", "worker %lu has joined without its first attempts", message->id);

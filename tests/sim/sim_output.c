@@ -40,12 +40,12 @@ sim_output_asked (sim_t *self, const sim_message_t *message)
         const reply_t *reply = &effects->replies [at];
         if (reply->command != STP_PEEK || message->broken)
             continue;
-        sim_check (self, reply->state == (message->setting == QUERY_TAKE ? 3 : 1), "S18",
-                   "a request for the output of task %lu reaches its worker as kind %d",
-                   message->id, (int) reply->state);
-        sim_check (self, reply->count == message->cursor, "S18",
-                   "the output of task %lu is requested from %lu, not from %lu",
-                   message->id, (uint64_t) reply->count, message->cursor);
+        sim_promise (self, reply->state == (message->setting == QUERY_TAKE ? 3 : 1), "S18",
+                     "a request for the output of task %lu reaches its worker as kind %d",
+                     message->id, (int) reply->state);
+        sim_promise (self, reply->count == message->cursor, "S18",
+                     "the output of task %lu is requested from %lu, not from %lu",
+                     message->id, (uint64_t) reply->count, message->cursor);
     }
 }
 
@@ -77,7 +77,7 @@ sim_output_ran (sim_t *self, const sim_message_t *message)
         return;
     const task_past_row_t *row = task_past_find (&core->runs, task->id);
     const task_attempt_t *last = row ? &row->list [row->count - 1] : NULL;
-    sim_check (self, last && last->ended == self->broker.now && last->began <= last->ended,
+    sim_audit (self, last && last->ended == self->broker.now && last->began <= last->ended,
                "S18", "it is not known when task %lu has run", task->id);
     sim_seen (self, RARE_RUN_LOGGED);
 }
@@ -125,9 +125,9 @@ sim_output_shown (sim_t *self, const reply_t *reply)
         else
             stint_read_skip (&reader);
     }
-    sim_check (self, shown == WHAT (reply->request), "S18",
-               "the output of task %lu is shown as that of task %lu", shown,
-               WHAT (reply->request));
+    sim_promise (self, shown == WHAT (reply->request), "S18",
+                 "the output of task %lu is shown as that of task %lu", shown,
+                 WHAT (reply->request));
     if (runs)
         sim_seen (self, RARE_OUTPUT_SHOWN);
 }

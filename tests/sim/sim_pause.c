@@ -12,8 +12,8 @@ sim_pause_given (sim_t *self, const reply_t *reply)
     const sim_truth_t *truth = sim_truth_of (self, reply->id);
     if (truth && truth->aside)
         sim_seen (self, RARE_BATCH_PAUSED);
-    sim_check (self, !slot || !pause_holds (core, slot), "S12",
-               "task %lu is given out, and its batch is paused", reply->id);
+    sim_promise (self, !slot || !pause_holds (core, slot), "S12",
+                 "task %lu is given out, and its batch is paused", reply->id);
 }
 
 //  Records which tasks were set aside for a paused batch, because later tasks may start

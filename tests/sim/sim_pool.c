@@ -122,7 +122,7 @@ s_on_task (sim_pool_t *self, sim_job_t *job, const reply_t *reply)
             task->stuck_since = now;
         if (task->id != reply->id)
             continue;
-        sim_check (self->sim, !task->job, "S31", "task %lu runs twice", task->id);
+        sim_promise (self->sim, !task->job, "S31", "task %lu runs twice", task->id);
         task->job = job;
         task->fence = reply->fence;
         task->until = now + sim_pool_draw (self, sim_pool_draw (self, 6) ? 600 : 40000);
@@ -136,8 +136,8 @@ s_deliver (sim_pool_t *self)
     effects_t *effects = &sim->broker.effects;
     for (const reply_t *reply = effects->replies; reply < effects->replies + effects->count;
          reply++) {
-        sim_check (sim, reply->command != STP_ERROR && reply->command != STP_FULL, "L10",
-                   "refused: %s", reply->text);
+        sim_promise (sim, reply->command != STP_ERROR && reply->command != STP_FULL, "L10",
+                     "refused: %s", reply->text);
         sim_job_t *job = s_job_of (self, reply->session);
         if (job && reply->command == STP_TASK)
             s_on_task (self, job, reply);
@@ -156,7 +156,7 @@ s_tick (sim_pool_t *self)
     for (uint32_t at = 0; at < self->site_count; at++)
         sim_site_turn (self, &self->sites [at]);
     for (int turns = 0, more = 1; more; turns++) {
-        sim_check (sim, turns < TURNS_MAX, "L1", "the core always has something to do");
+        sim_audit (sim, turns < TURNS_MAX, "L1", "the core always has something to do");
         more = sim_pool_run (self);
         s_deliver (self);
     }
@@ -208,7 +208,7 @@ s_load (sim_pool_t *self, int64_t span_ms)
         s_tick (self);
     }
     const char *fault = core_audit_fault (self->sim->broker.core);
-    sim_check (self->sim, !fault, "S12", "%s", fault);
+    sim_audit (self->sim, !fault, "S12", "%s", fault);
 }
 
 //  Workers reconnect in time to keep their tasks.
@@ -329,7 +329,7 @@ s_await (sim_pool_t *self, bool (*holds) (const sim_pool_t *), int64_t limit_ms,
          const char *what)
 {
     for (; !holds (self); limit_ms -= TICK_MS) {
-        sim_check (self->sim, limit_ms > 0, "L11", "%s", what);
+        sim_promise (self->sim, limit_ms > 0, "L11", "%s", what);
         s_tick (self);
     }
 }
@@ -357,7 +357,7 @@ s_end (sim_pool_t *self)
     for (uint32_t at = 0; at < SIM_SITES * SIM_SITE_PLACES; at++) {
         const sim_job_t *job =
             &self->sites [at / SIM_SITE_PLACES].jobs [at % SIM_SITE_PLACES];
-        sim_check (self->sim, !job->owner, "L11", "%s was left behind", job->peer.name);
+        sim_promise (self->sim, !job->owner, "L11", "%s was left behind", job->peer.name);
     }
 }
 

@@ -3,7 +3,7 @@
 //
 //  The real core and the real decisions of pools (worker/pool/launches.h) exchange real
 //  messages. A site is a simulated place that runs workers as jobs: this machine, hosts
-//  behind ssh, or a cluster with a queue. The world checks these promises:
+//  behind ssh, or a cluster with a queue. The world checks these rules:
 //
 //    S30  A site never has more jobs than its maximum, plus its surge during a
 //         replacement, nor two in one place.

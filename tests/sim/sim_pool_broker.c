@@ -30,12 +30,12 @@ s_open (sim_pool_t *self, uint64_t epoch)
     for (uint64_t number = 1; rest.size > 0; number++) {
         stint_reader_t reader = stint_reader_of (rest);
         stint_bytes_t block = stint_read_bytes (&reader);
-        sim_check (sim, !core_replay (sim->broker.core, number, block), "S14",
+        sim_audit (sim, !core_replay (sim->broker.core, number, block), "S14",
                    "block %lu was refused", number);
         rest.size -= (size_t) (block.data + block.size - rest.data);
         rest.data = block.data + block.size;
     }
-    sim_check (sim, !core_recovered (sim->broker.core, sim->broker.now, epoch), "S14",
+    sim_audit (sim, !core_recovered (sim->broker.core, sim->broker.now, epoch), "S14",
                "the store was refused");
     sim->broker.effects.count = 0;
     self->client = core_open (sim->broker.core, sim->broker.now, NULL);
@@ -96,7 +96,7 @@ s_send (sim_pool_t *self, uint32_t session)
     const reply_t *reply = &effects->replies [effects->count];
     stint_bytes_t frame = stint_writer_bytes (&s_out);
     stint_message_t message;
-    sim_check (self->sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L10",
+    sim_audit (self->sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L10",
                "a message is malformed");
     core_receive (self->sim->broker.core, self->sim->broker.now, session, &message,
                   effects);

@@ -78,9 +78,9 @@ sim_pool_judge_launch (const sim_pool_t *self, const sim_site_t *site,
         filled *= site->settings.slots;
     if (!self->needs && !replaces && self->site_count > 1)
         filled += s_coming (self, &self->sites [site == self->sites]);
-    sim_check (self->sim, filled < tasks, "S32",
-               "%s launches a worker for %lu tasks, of which %lu have one", site->name,
-               tasks, filled);
+    sim_predict (self->sim, filled < tasks, "S32",
+                 "%s launches a worker for %lu tasks, of which %lu have one", site->name,
+                 tasks, filled);
 }
 
 void
@@ -96,11 +96,12 @@ sim_pool_judge_place (const sim_pool_t *self, const sim_site_t *site,
     }
     uint32_t places =
         site->settings.max + (pool > site->supervisors ? site->settings.surge : 0);
-    sim_check (self->sim,
-               place < places && !site->jobs [place].owner && own < site->settings.max
-                   && all < places,
-               "S30", "%s/%u is launched, but that place has a job or is above the maximum",
-               site->name, place + 1);
+    sim_promise (self->sim,
+                 place < places && !site->jobs [place].owner && own < site->settings.max
+                     && all < places,
+                 "S30",
+                 "%s/%u is launched, but that place has a job or is above the maximum",
+                 site->name, place + 1);
 }
 
 //  With a backoff of n seconds after n failures, there are at most 2 more of them than one
@@ -114,10 +115,10 @@ sim_pool_judge_refusal (const sim_pool_t *self, const sim_site_t *site,
     int64_t now = self->sim->broker.now;
     if (pool->refusals++ == 0)
         pool->refused_at = now;
-    sim_check (self->sim,
-               pool->refusals <= site->settings.max + 6 + (now - pool->refused_at) / 4000,
-               "S33", "%s has had %u refusals in %ld ms", site->name, pool->refusals,
-               now - pool->refused_at);
+    sim_predict (self->sim,
+                 pool->refusals <= site->settings.max + 6 + (now - pool->refused_at) / 4000,
+                 "S33", "%s has had %u refusals in %ld ms", site->name, pool->refusals,
+                 now - pool->refused_at);
 }
 
 //  Returns true if a site could start another worker.
@@ -208,8 +209,8 @@ sim_pool_judge_waits (sim_pool_t *self)
             || !s_lacks_worker (self, task))
             task->stuck_since = now;
         else
-            sim_check (self->sim, now - task->stuck_since <= s_bound (self), "L10",
-                       "task %lu has had no worker for %ld ms", task->id,
-                       now - task->stuck_since);
+            sim_predict (self->sim, now - task->stuck_since <= s_bound (self), "L10",
+                         "task %lu has had no worker for %ld ms", task->id,
+                         now - task->stuck_since);
     }
 }

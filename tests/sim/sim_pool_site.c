@@ -41,8 +41,8 @@ s_end_job (sim_pool_t *self, sim_site_t *site, uint32_t place, bool success)
     if (!job->owner)
         return;
     sim_story (self->sim, job->peer.name, 0, success ? "exits" : "is killed");
-    sim_check (self->sim, s_held (self, job) == 0, "S31", "%s was killed with a task",
-               job->peer.name);
+    sim_promise (self->sim, s_held (self, job) == 0, "S31", "%s was killed with a task",
+                 job->peer.name);
     sim_pool_say (self, job->peer.session, STP_BYE);
     if (!site->settings.recalls) {
         job->owner->commands [place].until = self->sim->broker.now;
@@ -158,8 +158,8 @@ s_act (sim_pool_t *self, sim_site_t *site, sim_supervisor_t *pool,
     else if (action->verb == LAUNCHES_RECALL)
         s_recall (self, pool, place);
     else if (action->verb == LAUNCHES_DRAIN && job->peer.session) {
-        sim_check (self->sim, job->owner == pool || !job->owner->launches, "S31",
-                   "another pool drains %s", job->peer.name);
+        sim_promise (self->sim, job->owner == pool || !job->owner->launches, "S31",
+                     "another pool drains %s", job->peer.name);
         job->outdated = pool->sent.stopping;
         sim_pool_drain (self, job->peer.name);
     }

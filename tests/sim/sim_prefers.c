@@ -176,16 +176,16 @@ sim_prefers_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
         if (!session->counted || !s_offers (slot, terms->prefers)
             || !s_serves (core, slot, task->group))
             continue;
-        sim_check (self, self->broker.now - since >= wait_ms - (wait_ms == 1), "S9",
-                   "task %lu prefers %s and goes to another worker after %ld ms of %ld",
-                   reply->id, s_prefers [terms->prefers], self->broker.now - since,
-                   wait_ms);
-        sim_check (self,
-                   !session->waiting || s_reserved >> slot % 64 & 1
-                       || !sim_needs_room (self, slot, terms->needs),
-                   "S12",
-                   "task %lu prefers %s, and goes to another worker while one is free",
-                   reply->id, s_prefers [terms->prefers]);
+        sim_predict (self, self->broker.now - since >= wait_ms - (wait_ms == 1), "S9",
+                     "task %lu prefers %s and goes to another worker after %ld ms of %ld",
+                     reply->id, s_prefers [terms->prefers], self->broker.now - since,
+                     wait_ms);
+        sim_predict (self,
+                     !session->waiting || s_reserved >> slot % 64 & 1
+                         || !sim_needs_room (self, slot, terms->needs),
+                     "S12",
+                     "task %lu prefers %s, and goes to another worker while one is free",
+                     reply->id, s_prefers [terms->prefers]);
         sim_seen (self, RARE_PREFERRED_LATE);
     }
 }

@@ -50,9 +50,10 @@ s_judge (sim_t *self, s_starts_t *starts, uint64_t hourly, uint64_t burst, uint6
     s_note (starts, self->broker.now, journal_open (self->broker.journal));
     for (uint64_t count = 1; count <= starts->count; count++) {
         int64_t span = self->broker.now - starts->at [starts->count - count];
-        sim_check (self, count * TOKEN <= most * TOKEN + (uint64_t) span * hourly, "S12",
-                   "task %lu is the start %lu in %ld ms, of %lu an hour and a burst of %lu",
-                   id, count, span, hourly, most);
+        sim_promise (
+            self, count * TOKEN <= most * TOKEN + (uint64_t) span * hourly, "S12",
+            "task %lu is the start %lu in %ld ms, of %lu an hour and a burst of %lu", id,
+            count, span, hourly, most);
     }
 }
 

@@ -40,9 +40,9 @@ s_look (sim_t *self)
         if (!task || task->state != STINT_DONE)
             continue;
         const recap_t *recap = recaps_of (&core->recaps, task);
-        sim_check (self,
-                   recap->last == known->last && recap->payload.size == known->payload,
-                   "S5", "task %lu has lost its history", known->id);
+        sim_promise (self,
+                     recap->last == known->last && recap->payload.size == known->payload,
+                     "S5", "task %lu has lost its history", known->id);
     }
 }
 
@@ -68,8 +68,8 @@ static void
 s_ran (sim_t *self, bool done)
 {
     const core_t *core = self->broker.core;
-    sim_check (self, !done || !disk_is_short (core) || core->recaps.bytes == 0, "S5",
-               "the disk is full, and history takes %lu bytes", core->recaps.bytes);
+    sim_predict (self, !done || !disk_is_short (core) || core->recaps.bytes == 0, "S5",
+                 "the disk is full, and history takes %lu bytes", core->recaps.bytes);
 }
 
 static void

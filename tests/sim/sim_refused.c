@@ -62,7 +62,7 @@ s_check_report (sim_t *self, const reply_t *refusal)
         reported |= noted->first && noted->last == self->broker.now
                     && strstr (refusal->text, stint_full_row (table)->setting);
     }
-    sim_check (self, reported, "S12", "the refusal \"%s\" raises no alert", refusal->text);
+    sim_audit (self, reported, "S12", "the refusal \"%s\" raises no alert", refusal->text);
 }
 
 void
@@ -84,9 +84,9 @@ sim_refused_look (sim_t *self, const sim_refused_t *before, const sim_message_t 
     if (!full && self->past.task && strcmp (refusal->code, "begun") == 0)
         return;
     sim_seen (self, RARE_REFUSED_ALL);
-    sim_check (self, before->digest == s_digest (self), "S28",
-               "%s is refused with \"%s\", and has changed something",
-               stint_wire_name (message->command), refusal->text);
+    sim_promise (self, before->digest == s_digest (self), "S28",
+                 "%s is refused with \"%s\", and has changed something",
+                 stint_wire_name (message->command), refusal->text);
 }
 
 void

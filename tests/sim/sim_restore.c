@@ -104,7 +104,7 @@ s_check_file (sim_t *self, stint_bytes_t file)
     stint_backup_start (&check);
     bool well = stint_backup_take (&check, file) && check.complete;
     stint_backup_stop (&check);
-    sim_check (self, well, "S15", "a complete backup is refused: %s", check.fault);
+    sim_promise (self, well, "S15", "a complete backup is refused: %s", check.fault);
     return check.head.first;
 }
 
@@ -116,7 +116,7 @@ s_copy_block (sim_t *self, stint_bytes_t block, journal_header_t *header)
 {
     uint8_t alone [JOURNAL_HEADER];
     const char *fault = journal_check (block, header);
-    sim_check (self, !fault, "S15", "a backup has a damaged block: %s", fault);
+    sim_promise (self, !fault, "S15", "a backup has a damaged block: %s", fault);
     if (record_none_of_broker (block) && block.size > JOURNAL_HEADER) {
         journal_stamp (alone, sizeof alone, header, true);
         block = (stint_bytes_t){alone, sizeof alone};
@@ -167,14 +167,14 @@ s_revive (sim_t *self)
     broker->journal = core_journal (core);
     for (uint64_t number = disk->trimmed + 1; number <= disk->durable; number++) {
         const char *fault = core_replay (core, number, sim_disk_read (disk, number));
-        sim_check (self, !fault, "S14", "block %lu of a backup is refused: %s", number,
+        sim_audit (self, !fault, "S14", "block %lu of a backup is refused: %s", number,
                    fault);
     }
-    sim_check (self, !s_known.digest || s_known.digest == core_digest (core), "S14",
+    sim_audit (self, !s_known.digest || s_known.digest == core_digest (core), "S14",
                "a backup does not have what the broker knew");
     sim_clock_start (self);
     const char *fault = core_recovered (core, broker->now, disk->epoch);
-    sim_check (self, !fault, "S14", "a backup is refused: %s", fault);
+    sim_audit (self, !fault, "S14", "a backup is refused: %s", fault);
     sim_clock_tell (self);
     sim_upgrade_end ();
     int64_t wall = s_lacks_clock (self) ? 0 : WALL_AT + (int64_t) s_restores * DAY_MS;
@@ -358,10 +358,10 @@ s_judge_schedules (sim_t *self)
             slot++;
         if (!known->key)
             continue;
-        sim_check (self, slot <= rows->used, "S1", "schedule %s was lost in a restore",
-                   known->name);
+        sim_promise (self, slot <= rows->used, "S1", "schedule %s was lost in a restore",
+                     known->name);
         const record_schedule_t *state = &rows->pool [slot].state;
-        sim_check (
+        sim_promise (
             self, state->from >= known->state.from && state->runs == known->state.runs,
             "S9", "schedule %s had run %lu times until %lu, and now %lu until %lu",
             known->name, known->state.runs, known->state.from, state->runs, state->from);
@@ -373,24 +373,25 @@ sim_restore_started (sim_t *self)
 {
     const core_t *core = self->broker.core;
     const sim_past_t *past = &self->past;
-    sim_check (self, core->next_id > past->task, "S6",
-               "task %lu is the next one, and task %lu was given out before the restore",
-               core->next_id, past->task);
-    sim_check (self, core->batches.next_id > past->batch, "S6",
-               "batch %lu is the next one, and batch %lu was given out before the restore",
-               core->batches.next_id, past->batch);
+    sim_promise (self, core->next_id > past->task, "S6",
+                 "task %lu is the next one, and task %lu was given out before the restore",
+                 core->next_id, past->task);
+    sim_promise (
+        self, core->batches.next_id > past->batch, "S6",
+        "batch %lu is the next one, and batch %lu was given out before the restore",
+        core->batches.next_id, past->batch);
     if (!s_fresh)
         return;
     s_fresh = false;
-    sim_check (self, core->locks.lockers.count == 0, "S8",
-               "a lock is held from before the restore");
+    sim_promise (self, core->locks.lockers.count == 0, "S8",
+                 "a lock is held from before the restore");
     s_judge_schedules (self);
 }
 
 void
 sim_restore_claimed (sim_t *self, const task_t *task)
 {
-    sim_check (self, task->state != STINT_RUNNING || task->fence > self->past.fence, "S4",
-               "task %lu goes on with fence %lx from before the restore", task->id,
-               task->fence);
+    sim_promise (self, task->state != STINT_RUNNING || task->fence > self->past.fence, "S4",
+                 "task %lu goes on with fence %lx from before the restore", task->id,
+                 task->fence);
 }

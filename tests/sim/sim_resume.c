@@ -110,22 +110,23 @@ s_judge_lost (sim_t *self, const task_t *before, const task_t *task, sim_truth_t
     truth->lost_fence = 0;
     if (task->state != STINT_RUNNING) {
         //  The broker may have forgotten the attempt, or taken a lock from it
-        sim_check (self,
-                   !may || s_room (self, before, task, truth) <= 0
-                       || truth->locked_fence == task->fence
-                       || !task_past_find (&core->past, task->id)
-                       || !core_may_write (core, RECORD_RESUMED),
-                   "L2", "the worker of task %lu is back in time, and must stop", task->id);
+        sim_predict (self,
+                     !may || s_room (self, before, task, truth) <= 0
+                         || truth->locked_fence == task->fence
+                         || !task_past_find (&core->past, task->id)
+                         || !core_may_write (core, RECORD_RESUMED),
+                     "L2", "the worker of task %lu is back in time, and must stop",
+                     task->id);
         return;
     }
     sim_seen (self, RARE_RESUMED);
-    sim_check (self, may, "S4", "task %lu resumes an attempt that is over", task->id);
-    sim_check (self, s_room (self, before, task, truth) >= 0, "S12",
-               "task %lu resumes above a limit of running tasks", task->id);
-    sim_check (self,
-               task->attempts == before->attempts && task->lost == before->lost - 1
-                   && task->blame == truth->former_blame,
-               "S23", "task %lu has resumed, and its loss still counts", task->id);
+    sim_promise (self, may, "S4", "task %lu resumes an attempt that is over", task->id);
+    sim_promise (self, s_room (self, before, task, truth) >= 0, "S12",
+                 "task %lu resumes above a limit of running tasks", task->id);
+    sim_predict (self,
+                 task->attempts == before->attempts && task->lost == before->lost - 1
+                     && task->blame == truth->former_blame,
+                 "S23", "task %lu has resumed, and its loss still counts", task->id);
 }
 
 void
@@ -144,7 +145,7 @@ sim_resume_after (sim_t *self, const sim_message_t *message, uint32_t session)
         if (before->state != STINT_RUNNING)
             s_judge_lost (self, before, task, truth);
         else
-            sim_check (self, before->timed || task->holder == session, "L2",
-                       "task %lu stays with the old connection of its worker", task->id);
+            sim_promise (self, before->timed || task->holder == session, "L2",
+                         "task %lu stays with the old connection of its worker", task->id);
     }
 }

@@ -137,17 +137,17 @@ sim_right_look (sim_t *self, const sim_right_before_t *before, uint32_t session)
     for (size_t at = before->replies; right && right->refused && at < effects->count;
          at++) {
         const reply_t *reply = &effects->replies [at];
-        sim_check (self,
-                   reply->session != session || reply->command == STP_ERROR
-                       || reply->command == STP_BYE,
-                   "S13", "a key that was revoked is answered with %s",
-                   stint_wire_name ((stp_command_t) reply->command));
+        sim_promise (self,
+                     reply->session != session || reply->command == STP_ERROR
+                         || reply->command == STP_BYE,
+                     "S13", "a key that was revoked is answered with %s",
+                     stint_wire_name ((stp_command_t) reply->command));
     }
     uint64_t tasks = s_tasks (self, right);
-    sim_check (self,
-               !right || !right->max_tasks || tasks <= before->tasks
-                   || tasks <= right->max_tasks,
-               "S12", "a key has %lu tasks, and may have %lu", tasks, right->max_tasks);
+    sim_promise (self,
+                 !right || !right->max_tasks || tasks <= before->tasks
+                     || tasks <= right->max_tasks,
+                 "S12", "a key has %lu tasks, and may have %lu", tasks, right->max_tasks);
 }
 
 void
@@ -162,9 +162,10 @@ sim_right_retried (sim_t *self, const sim_right_before_t *before, uint64_t id)
     bool own = task && right_owns (right, kinds_terms (kinds, task->kind)->by);
     //  Dependents follow a retried task up to twice the quota (PROTOCOL.md, "Quotas")
     bool had_room = !own || before->tasks < right->max_tasks;
-    sim_check (self, tasks <= before->tasks || (had_room && tasks <= 2 * right->max_tasks),
-               "S12", "a retry takes a key from %lu tasks to %lu, and it may have %lu",
-               before->tasks, tasks, right->max_tasks);
+    sim_promise (self,
+                 tasks <= before->tasks || (had_room && tasks <= 2 * right->max_tasks),
+                 "S12", "a retry takes a key from %lu tasks to %lu, and it may have %lu",
+                 before->tasks, tasks, right->max_tasks);
 }
 
 void

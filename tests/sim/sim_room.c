@@ -239,7 +239,7 @@ sim_room_after (sim_t *self)
         sim_seen (self, RARE_PRODUCER_EVICTED);
     sim_memory_after (self);
     const char *fault = s_judge (&s_before, core, self->broker.now);
-    sim_check (self, !fault, "S29", "forgotten to make room: %s", fault);
+    sim_promise (self, !fault, "S29", "forgotten to make room: %s", fault);
     if (totals->evicted == s_before.totals.evicted)
         return;
     sim_seen (self, RARE_TASK_EVICTED);
@@ -267,15 +267,15 @@ sim_room_taken (sim_t *self, const sim_message_t *message, const group_t *group)
         sim_seen (self, RARE_CHILDREN_NEEDED);
         return;
     }
-    sim_check (self, !settings.draining, "S12", "group %s drains and takes a task",
-               group->name);
+    sim_promise (self, !settings.draining, "S12", "group %s drains and takes a task",
+                 group->name);
     //  The results that would have made room may be dependencies of this push (concepts.md,
     //  "Retention"). Children need no room in a group that has no other ready tasks
     //  (PROTOCOL.md, "Children")
-    sim_check (self,
-               room || sim_after_any (&message->terms.after)
-                   || (sim_children_owner (self, message->batch)
-                       && group->counts [STINT_READY] <= message->item_count),
-               "S12", "group %s holds %u tasks and %lu bytes", group->name,
-               group_held (group), group->bytes);
+    sim_promise (self,
+                 room || sim_after_any (&message->terms.after)
+                     || (sim_children_owner (self, message->batch)
+                         && group->counts [STINT_READY] <= message->item_count),
+                 "S12", "group %s holds %u tasks and %lu bytes", group->name,
+                 group_held (group), group->bytes);
 }

@@ -83,10 +83,9 @@ struct sim {
     bool calm;                                 //  All faults have ended
     bool tracing;                              //  Print the events
     sim_counts_t counts;                       //  Counters of all worlds
-    jmp_buf out;                               //  Jump target after a broken promise
-    jmp_buf fatal;        //  Jump target after a fatal error of the broker
-    const char *promise;  //  Broken promise; null: none
-    char fault [240];     //  Description of the broken promise
+    jmp_buf out;                               //  Jump target after a failed check
+    jmp_buf fatal;          //  Jump target after a fatal error of the broker
+    sim_failure_t failure;  //  Why the last world has failed
     sim_disk_t disk;
     sim_standby_t standby;
     sim_broker_t broker;
@@ -97,17 +96,14 @@ void sim_draw (sim_plan_t *plan, uint64_t seed);
 bool sim_live (sim_t *self, const sim_plan_t *plan);
 void sim_set (sim_t *self, uint32_t timer, int64_t at);
 void sim_seen (sim_t *self, sim_rare_t rare);
-void sim_break (sim_t *self, const char *promise, const char *format, ...)
-    __attribute__ ((noreturn, format (printf, 3, 4)));
 uint64_t sim_around (uint64_t *chance, uint64_t mean);
 
-//  Ends the simulation with a violated guarantee if the condition is false.
+//  Records and counts the failure of a world. Copies the texts.
+void sim_fail (sim_t *self, sim_kind_t kind, const char *rule, const char *text);
 
-#define sim_check(self, condition, promise, ...)                                           \
-    do {                                                                                   \
-        if (!(condition))                                                                  \
-            sim_break (self, promise, __VA_ARGS__);                                        \
-    } while (0)
+//  Calls sim_fail, and jumps to the end of sim_live. Checks use the macros of sim_check.h.
+void sim_break (sim_t *self, sim_kind_t kind, const char *rule, const char *format, ...)
+    __attribute__ ((noreturn, format (printf, 4, 5)));
 
 //  Prints an event: sim_story.c
 void sim_tell (const sim_t *self, const char *who, uint32_t number, const char *format, ...)

@@ -57,18 +57,19 @@ sim_scale_spared (sim_t *self, const reply_t *reply)
     const session_t *session = &core->sessions.sessions.pool [reply->session];
     const subscription_t *own = sessions_subscriptions (&core->sessions, reply->session);
     int64_t idle = sim_scale_idle (session->worker);
-    sim_check (self, session->held.count == 0, "S12",
-               "a worker that holds %u tasks is told to leave", session->held.count);
-    sim_check (self, idle > 0 && self->broker.now - s_known [reply->session].since >= idle,
-               "S12", "a worker is told to leave after %ld ms",
-               self->broker.now - s_known [reply->session].since);
+    sim_predict (self, session->held.count == 0, "S12",
+                 "a worker that holds %u tasks is told to leave", session->held.count);
+    sim_promise (self,
+                 idle > 0 && self->broker.now - s_known [reply->session].since >= idle,
+                 "S12", "a worker is told to leave after %ld ms",
+                 self->broker.now - s_known [reply->session].since);
     bool unused = self->broker.now - session->busy_at >= idle;
     for (uint32_t index = 0; !unused && index < session->groups; index++) {
         const group_t *group = &core->groups.groups.pool [own [index].group];
         uint64_t slots = s_slots_left (self, reply, own [index].group);
-        sim_check (self, group->counts [STINT_RUNNING] <= slots, "S12",
-                   "%u tasks of %s run, and a worker that leaves lets them %lu slots",
-                   group->counts [STINT_RUNNING], group->name, slots);
+        sim_predict (self, group->counts [STINT_RUNNING] <= slots, "S12",
+                     "%u tasks of %s run, and a worker that leaves lets them %lu slots",
+                     group->counts [STINT_RUNNING], group->name, slots);
     }
     sim_seen (self, RARE_SPARED);
 }

@@ -124,11 +124,11 @@ s_leaves (sim_t *self, const sim_said_t *said)
     uint64_t id = said->reply.id;
     for (uint32_t index = 0; said->reply.command == STP_TASK && index < s_made_count;
          index++)
-        sim_check (self,
-                   id < s_made [index].first || id >= s_made [index].next
-                       || s_made [index].gate <= self->disk.confirmed,
-                   "S16", "task %lu, which no client has pushed, leaves before block %lu",
-                   id, s_made [index].gate);
+        sim_promise (self,
+                     id < s_made [index].first || id >= s_made [index].next
+                         || s_made [index].gate <= self->disk.confirmed,
+                     "S16", "task %lu, which no client has pushed, leaves before block %lu",
+                     id, s_made [index].gate);
 }
 
 //  ---------------------------------------------------------------------------------
@@ -211,12 +211,12 @@ s_judge_last (sim_t *self, uint32_t slot)
     const timetable_row_t *row = &self->broker.core->timetable.rows.pool [slot];
     const record_schedule_t *state = &row->state;
     int64_t now = self->broker.now;
-    sim_check (self, (int64_t) state->from <= now && state->ran <= state->from, "S9",
+    sim_audit (self, (int64_t) state->from <= now && state->ran <= state->from, "S9",
                "schedule %s has run at %lu, and it is %ld", row->name, state->ran, now);
     if (state->ran > 0 && !s_is_served (state->task)
         && now < (int64_t) state->ran + EXPIRES_MS)
-        sim_check (self, sim_task (self, state->task), "S1",
-                   "the task of schedule %s at %lu is lost", row->name, state->ran);
+        sim_promise (self, sim_task (self, state->task), "S1",
+                     "the task of schedule %s at %lu is lost", row->name, state->ran);
 }
 
 //  Returns how often a schedule was due since its previous state `before`, or -1 if the
@@ -255,12 +255,12 @@ s_judge_times (sim_t *self, const timetable_row_t *row, const record_schedule_t 
     //  Only 1000 missed runs in a row are counted (PROTOCOL.md, "Runs")
     if (state->cut != before->cut)
         return;
-    sim_check (self, times < 0 || runs + passed == (uint64_t) times, "S9",
-               "schedule %s had %ld times, ran %lu times and missed %lu", row->name, times,
-               runs, passed);
-    sim_check (self, passed == 0 || state->missed != RECORD_MISSED_ALL, "S1",
-               "schedule %s is to catch up with all, and missed %lu runs", row->name,
-               passed);
+    sim_promise (self, times < 0 || runs + passed == (uint64_t) times, "S9",
+                 "schedule %s had %ld times, ran %lu times and missed %lu", row->name,
+                 times, runs, passed);
+    sim_promise (self, passed == 0 || state->missed != RECORD_MISSED_ALL, "S1",
+                 "schedule %s is to catch up with all, and missed %lu runs", row->name,
+                 passed);
     //  A run may be late by a tenth of its interval (schedules.md, "Missed runs"). After a
     //  small change of the clock, either of its settings may say when a run was due
     //  (PROTOCOL.md, "Clock changes")
@@ -268,11 +268,11 @@ s_judge_times (sim_t *self, const timetable_row_t *row, const record_schedule_t 
     int64_t late =
         (row->cron.every_ms ? row->cron.every_ms : CRON_MINUTE_MS) / 10
         + labs (timetable_ahead (timetable, row) - timetable_ahead_first (timetable, row));
-    sim_check (self,
-               runs == 0 || state->missed != RECORD_MISSED_SKIP || times < 0
-                   || (int64_t) state->ran >= self->broker.core->started_at - late,
-               "S9", "schedule %s is to skip the runs that it missed, and ran at %lu",
-               row->name, state->ran);
+    sim_predict (self,
+                 runs == 0 || state->missed != RECORD_MISSED_SKIP || times < 0
+                     || (int64_t) state->ran >= self->broker.core->started_at - late,
+                 "S9", "schedule %s is to skip the runs that it missed, and ran at %lu",
+                 row->name, state->ran);
 }
 
 //  Checks when a schedule that runs every minute will run next: at the next minute of the
@@ -287,8 +287,8 @@ s_judge_next (sim_t *self, const timetable_row_t *row)
     int64_t wait = row->shown - wall;
     bool leapt = row->next == (int64_t) row->state.from + 1;
     if (row->cron.every_ms == 0)
-        sim_check (self, (wait > 0 || leapt) && wait <= 2 * CRON_MINUTE_MS, "S9",
-                   "schedule %s of each minute waits for %ld ms", row->name, wait);
+        sim_predict (self, (wait > 0 || leapt) && wait <= 2 * CRON_MINUTE_MS, "S9",
+                     "schedule %s of each minute waits for %ld ms", row->name, wait);
 }
 
 static void
@@ -299,7 +299,7 @@ s_after_run (sim_t *self, bool done)
     uint64_t runs = s_runs (core) - s_before.runs;
     uint64_t pushed = s_pushed (core) - s_before.pushed;
     s_note_made (self, s_before.next);
-    sim_check (self, runs == pushed, "S1", "%lu runs of schedules pushed %lu tasks", runs,
+    sim_audit (self, runs == pushed, "S1", "%lu runs of schedules pushed %lu tasks", runs,
                pushed);
     for (uint32_t slot = 1; slot <= core->timetable.rows.used; slot++) {
         if (!pool [slot].key)
@@ -309,9 +309,9 @@ s_after_run (sim_t *self, bool done)
         bool due = !pool [slot].state.paused && pool [slot].wake <= self->broker.now;
         //  A broker that stops pushes no runs, and a run waits for room in its group
         //  (PROTOCOL.md, "Runs")
-        sim_check (self, !done || core->draining || !due, "L1",
-                   "schedule %s is late: its next run is at %ld", pool [slot].name,
-                   pool [slot].next);
+        sim_promise (self, !done || core->draining || !due, "L1",
+                     "schedule %s is late: its next run is at %ld", pool [slot].name,
+                     pool [slot].next);
         bool held = pool [slot].wake > pool [slot].next;
         if (held && !pool [slot].state.paused)
             sim_seen (self, RARE_RUN_HELD);
@@ -349,8 +349,8 @@ sim_schedule_given (sim_t *self, sim_said_t *said)
     const char *group = core_group_name (self->broker.core, reply->group);
     if (strcmp (group, SIM_SCHEDULE_GROUP) != 0)
         return false;
-    sim_check (self, reply->fence > self->fence, "S6", "fence %lu comes after %lu",
-               reply->fence, self->fence);
+    sim_promise (self, reply->fence > self->fence, "S6", "fence %lu comes after %lu",
+                 reply->fence, self->fence);
     self->fence = reply->fence;
     s_served [s_served_next++ % SERVED_MAX] = reply->id;
     said->body = (sim_body_t){0};

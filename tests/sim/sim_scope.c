@@ -135,11 +135,11 @@ sim_scope_look (sim_t *self, const right_t *right, const sim_message_t *message,
         if (reply->session != session || reply->request != message->request)
             continue;
         bool unknown = reply->command == STP_ERROR && strcmp (reply->code, "unknown") == 0;
-        sim_check (self, !hidden || again || reply->command == STP_ERROR, "S13",
-                   "a key that has its own tasks only is answered with %s about others",
-                   stint_wire_name ((stp_command_t) reply->command));
-        sim_check (self, !unknown || hidden || !judges, "S13",
-                   "task %lu is hidden from the key that has pushed it", message->id);
+        sim_promise (self, !hidden || again || reply->command == STP_ERROR, "S13",
+                     "a key that has its own tasks only is answered with %s about others",
+                     stint_wire_name ((stp_command_t) reply->command));
+        sim_promise (self, !unknown || hidden || !judges, "S13",
+                     "task %lu is hidden from the key that has pushed it", message->id);
     }
 }
 
@@ -163,11 +163,11 @@ s_judge_row (sim_t *self, const right_t *right, stint_reader_t *reader)
         uint64_t id = stint_read_number (reader);
         if (names_task)
             task = sim_task (self, id);
-        sim_check (self, !task || !sim_scope_hides (self, right, task), "S13",
-                   "task %lu is shown to another key", id);
+        sim_promise (self, !task || !sim_scope_hides (self, right, task), "S13",
+                     "task %lu is shown to another key", id);
         bool of_task = task && batches [task->batch].id == id;
-        sim_check (self, names_task || of_task || !s_hides_batch (self, right, id), "S13",
-                   "batch %lu is shown to another key", id);
+        sim_promise (self, names_task || of_task || !s_hides_batch (self, right, id), "S13",
+                     "batch %lu is shown to another key", id);
     }
 }
 
@@ -202,6 +202,6 @@ sim_scope_said (sim_t *self, const reply_t *reply)
         s_judge_answer (self, right, reply->fields);
     const task_t *task =
         reply->command == STP_OUTCOME && reply->id ? sim_task (self, reply->id) : NULL;
-    sim_check (self, !task || !sim_scope_hides (self, right, task), "S13",
-               "the outcome of task %lu is told to another key", reply->id);
+    sim_promise (self, !task || !sim_scope_hides (self, right, task), "S13",
+                 "the outcome of task %lu is told to another key", reply->id);
 }

@@ -23,10 +23,10 @@ sim_share_given (sim_t *self, const reply_t *reply)
     const group_t *group = &core->groups.groups.pool [reply->group];
     record_settings_t settings = groups_settings (&core->groups, reply->group);
     uint32_t running = group->counts [STINT_RUNNING];
-    sim_check (self, !settings.paused, "S12", "task %lu of %s is given out in a pause",
-               reply->id, group->name);
-    sim_check (self, !settings.max_running || running <= settings.max_running, "S12",
-               "%u tasks of %s run, of %lu", running, group->name, settings.max_running);
+    sim_promise (self, !settings.paused, "S12", "task %lu of %s is given out in a pause",
+                 reply->id, group->name);
+    sim_promise (self, !settings.max_running || running <= settings.max_running, "S12",
+                 "%u tasks of %s run, of %lu", running, group->name, settings.max_running);
     sim_session_t *known = &self->broker.sessions [reply->session];
     if (known->streak > 0 && known->streak_group != reply->group
         && s_wants (core, known->streak_group))
@@ -63,9 +63,9 @@ s_judge_streak (sim_t *self, uint32_t slot)
         return;
     }
     uint32_t part = known->streak_capacity / SCHEDULE_TURN_PART + 1;
-    sim_check (self, known->streak <= 2 * WEIGHT_MAX * part + RECORD_STARTS, "L4",
-               "a worker was given %u tasks of one group, and others waited",
-               known->streak);
+    sim_predict (self, known->streak <= 2 * WEIGHT_MAX * part + RECORD_STARTS, "L4",
+                 "a worker was given %u tasks of one group, and others waited",
+                 known->streak);
 }
 
 void

@@ -4,7 +4,7 @@
 //  Reduces a failing simulation to the actions that cause the failure, by delta debugging
 //  (Zeller and Hildebrandt, 2002). Repeats the simulation without half, a quarter and
 //  smaller parts of the actions (acts) of clients, workers and fault injectors, and
-//  leaves these actions out if the broker still violates the same guarantee. Each action
+//  leaves these actions out if a check of the same kind and rule still fails. Each action
 //  has random numbers of its own, so leaving out an action does not change the others.
 //  Actions after the failure are left out first.
 
@@ -20,10 +20,10 @@
 typedef struct {
     sim_t *world;
     const sim_plan_t *plan;
-    const char *promise;  //  Broken promise
-    uint32_t acts;        //  Number of all acts
-    uint32_t tries;       //  Number of worlds tried
-    time_t until;         //  When the search ends
+    sim_failure_t failure;  //  Failure of the whole run
+    uint32_t acts;          //  Number of all acts
+    uint32_t tries;         //  Number of worlds tried
+    time_t until;           //  When the search ends
 } s_shrink_t;
 
 //  Leaves out a range of actions, or restores them if `mute` is false. The actions of all
@@ -62,7 +62,9 @@ s_still_breaks (s_shrink_t *self)
 {
     self->tries++;
     bool well = sim_guarded (self->world, self->plan);
-    return !well && strcmp (self->world->promise, self->promise) == 0;
+    const sim_failure_t *failure = &self->world->failure;
+    return !well && failure->kind == self->failure.kind
+           && strcmp (failure->rule, self->failure.rule) == 0;
 }
 
 static bool
@@ -95,7 +97,7 @@ s_shrink (s_shrink_t *self, const uint32_t *counts)
 void
 sim_shrink (sim_t *world, const sim_plan_t *plan)
 {
-    s_shrink_t self = {world, plan, world->promise, 0, 0, time (NULL) + SECONDS_MAX};
+    s_shrink_t self = {world, plan, world->failure, 0, 0, time (NULL) + SECONDS_MAX};
     uint32_t counts [SIM_ACTORS];
     for (uint32_t actor = 0; actor < SIM_ACTORS; actor++) {
         counts [actor] = world->acts [actor] < SIM_ACTS ? world->acts [actor] : SIM_ACTS;
@@ -113,10 +115,12 @@ sim_shrink (sim_t *world, const sim_plan_t *plan)
     printf ("sim: seed %lu: %u acts and %lu events made shorter to %u acts, in %u tries\n",
             plan->seed, self.acts, events, left, self.tries);
     world->tracing = true;
-    sim_guarded (world, plan);
+    bool well = sim_guarded (world, plan);
     world->tracing = false;
-    printf ("sim: seed %lu breaks %s: %s (event %lu)\n", plan->seed,
-            world->promise ? world->promise : "nothing", world->promise ? world->fault : "",
-            world->world_events);
+    printf ("sim: the run ends at event %lu%s\n", world->world_events,
+            well ? ", and has not failed again" : "");
+    const sim_failure_t *failure = well ? &self.failure : &world->failure;
+    sim_failure_print (failure, plan->seed, stdout);
+    printf ("sim: %s\n", sim_kind_advice (failure->kind));
     memset (world->muted, 0, sizeof world->muted);
 }

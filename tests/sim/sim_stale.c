@@ -30,11 +30,11 @@ static void
 s_judge_result (sim_t *self, const sim_said_t *said, const sim_truth_t *truth)
 {
     const task_t *task = sim_task (self, said->reply.id);
-    sim_check (self,
-               !task || task->state != STINT_RUNNING || task->holder
-                   || task->fence != said->reply.fence || !sim_stale_held (self, truth),
-               "L2", "worker %u has ended task %lu, and its result is refused",
-               said->link / 2, said->reply.id);
+    sim_promise (self,
+                 !task || task->state != STINT_RUNNING || task->holder
+                     || task->fence != said->reply.fence || !sim_stale_held (self, truth),
+                 "L2", "worker %u has ended task %lu, and its result is refused",
+                 said->link / 2, said->reply.id);
 }
 
 void
@@ -55,8 +55,8 @@ sim_stale_said (sim_t *self, const sim_said_t *said)
     bool timed = truth->terms.expires || truth->terms.deadline;
     if (task ? task->state == STINT_CANCELLED : timed || truth->replaced || truth->set)
         return;
-    sim_check (self, truth->fence != reply->fence || !sim_stale_held (self, truth), "L2",
-               "worker %u has task %lu, and is not let go on", said->link / 2, reply->id);
+    sim_promise (self, truth->fence != reply->fence || !sim_stale_held (self, truth), "L2",
+                 "worker %u has task %lu, and is not let go on", said->link / 2, reply->id);
 }
 
 void

@@ -14,7 +14,7 @@ sim_stall_tell (sim_t *self)
     bool slow = self->at [SIM_AT_DISK] - self->now > STALL_US;
     bool stalled = self->disk.committing && (slow || disk_is_stalled (core));
     disk_stall (core, stalled ? STALL_US / 1000 : 0);
-    sim_check (self, stalled || !disk_is_stalled (core), "L6",
+    sim_audit (self, stalled || !disk_is_stalled (core), "L6",
                "the disk responds again, and the stall has not ended");
 }
 
@@ -23,14 +23,14 @@ sim_stall_look (sim_t *self, uint64_t next_id, const sim_message_t *message)
 {
     const core_t *core = self->broker.core;
     if (message->command == STP_PUSH && disk_is_stalled (core))
-        sim_check (self, core->next_id == next_id, "S16",
-                   "task %lu is taken though the disk does not respond", next_id);
+        sim_promise (self, core->next_id == next_id, "S16",
+                     "task %lu is taken though the disk does not respond", next_id);
 }
 
 void
 sim_stall_ran (sim_t *self, uint64_t running)
 {
     const core_t *core = self->broker.core;
-    sim_check (self, !disk_is_stalled (core) || core_totals (core).running <= running,
-               "S16", "a task has started though the disk does not respond");
+    sim_predict (self, !disk_is_stalled (core) || core_totals (core).running <= running,
+                 "S16", "a task has started though the disk does not respond");
 }

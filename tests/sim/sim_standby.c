@@ -14,11 +14,11 @@ s_apply (sim_t *self, uint64_t number)
     const sim_block_t *block = sim_disk_block (&self->disk, number);
     const char *fault =
         core_replay (standby->core, number, (stint_bytes_t){block->data, block->size});
-    sim_check (self, !fault, "S14", "a standby refuses block %lu: %s", number, fault);
+    sim_audit (self, !fault, "S14", "a standby refuses block %lu: %s", number, fault);
     standby->applied = number;
     //  Tasks that were copied forward are missing until the copies are applied as well
     bool whole = number >= standby->whole_at && block->digest;
-    sim_check (self, !whole || block->digest == core_digest (standby->core), "S14",
+    sim_audit (self, !whole || block->digest == core_digest (standby->core), "S14",
                "a standby knows something else than the broker after block %lu", number);
 }
 
@@ -72,7 +72,7 @@ sim_standby_begin_term (sim_t *self)
     uint8_t block [JOURNAL_HEADER];
     journal_header_t header;
     const char *fault = journal_check (sim_disk_read (disk, disk->durable), &header);
-    sim_check (self, !fault, "S14", "the last block is broken: %s", fault);
+    sim_audit (self, !fault, "S14", "the last block is broken: %s", fault);
     header.number = disk->durable + 1;
     header.epoch = disk->epoch;
     journal_stamp (block, sizeof block, &header, true);
@@ -81,7 +81,7 @@ sim_standby_begin_term (sim_t *self)
     if (self->clock.block >= header.number)
         self->clock.block = 0;  //  That block was lost, and its number is used again
     fault = core_replay (self->broker.core, header.number, bytes);
-    sim_check (self, !fault, "S14", "a block without records is refused: %s", fault);
+    sim_audit (self, !fault, "S14", "a block without records is refused: %s", fault);
 }
 
 //  Writes the record of a change of the members.
@@ -104,7 +104,7 @@ sim_standby_found (sim_t *self)
     self->standby.applied = 0;
     journal_header_t header;
     const char *fault = journal_check (sim_disk_read (disk, disk->durable), &header);
-    sim_check (self, !fault, "S14", "the last block of a backup is broken: %s", fault);
+    sim_audit (self, !fault, "S14", "the last block of a backup is broken: %s", fault);
     header.number = disk->durable + 1;
     header.epoch = disk->epoch;
     stint_writer_t out = {NULL, 0, 0};

@@ -64,14 +64,14 @@ s_replay (sim_t *self, uint64_t number)
     self->counts.damaged += disk->flipped == number;
     const char *fault = core_replay (broker->core, number, bytes);
     if (disk->flipped == number) {
-        sim_check (self, fault, "S15", "block %lu is rotten, and was replayed", number);
+        sim_promise (self, fault, "S15", "block %lu is rotten, and was replayed", number);
         bool last = number == disk->durable;
         sim_seen (self, last ? RARE_FLIP_LAST : RARE_FLIP_REPLAY);
         sim_story (self, "broker", 0, "block %lu: %s; the store is mended", number, fault);
         s_mend (self);
         return false;
     }
-    sim_check (self, !fault, "S14", "block %lu is well and was refused: %s", number, fault);
+    sim_audit (self, !fault, "S14", "block %lu is well and was refused: %s", number, fault);
     return true;
 }
 
@@ -86,8 +86,8 @@ s_replay_damaged (sim_t *self)
     self->counts.damaged++;
     const char *fault = core_replay (self->broker.core, disk->durable + 1, bytes);
     journal_header_t header;
-    sim_check (self, fault, "S15", "a torn block was replayed");
-    sim_check (self, journal_check (bytes, &header), "S15", "a torn block looks whole");
+    sim_promise (self, fault, "S15", "a torn block was replayed");
+    sim_audit (self, journal_check (bytes, &header), "S15", "a torn block looks whole");
     bool hole = disk->hole;
     sim_seen (self, hole ? RARE_HOLE : RARE_TORN);
     sim_story (self, "broker", 0, "block %lu: %s; %s", disk->durable + 1, fault,
@@ -113,7 +113,7 @@ s_replay_all (sim_t *self)
         return false;
     if (disk->durable > disk->trimmed) {
         uint64_t digest = sim_disk_block (disk, disk->durable)->digest;
-        sim_check (self, !digest || digest == core_digest (self->broker.core), "S14",
+        sim_audit (self, !digest || digest == core_digest (self->broker.core), "S14",
                    "replaying up to block %lu does not give the live state", disk->durable);
     }
     return true;
@@ -157,7 +157,7 @@ sim_broker_start (sim_t *self)
     sim_standby_begin_term (self);
     sim_clock_start (self);
     const char *fault = core_recovered (broker->core, broker->now, self->disk.epoch);
-    sim_check (self, !fault, "S14", "the recovery was refused: %s", fault);
+    sim_audit (self, !fault, "S14", "the recovery was refused: %s", fault);
     sim_upgrade_tell (self, broker->core);
     sim_clock_tell (self);
     sim_room_before (self, NULL);  //  Creating the group may evict another one

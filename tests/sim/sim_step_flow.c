@@ -375,13 +375,14 @@ s_judge_sleep (flow_t *self, const task_t *task)
         const flow_step_t *step = &self->steps [index];
         if (!s_run.known [index])
             continue;
-        sim_check (self->sim,
-                   !sleeps || (!step->ended && flow_end (self, step, s_run.left_at) > now),
-                   "L1", "the task sleeps, and its wait %s has ended", step->name);
+        sim_promise (self->sim,
+                     !sleeps
+                         || (!step->ended && flow_end (self, step, s_run.left_at) > now),
+                     "L1", "the task sleeps, and its wait %s has ended", step->name);
         may_wake |= flow_end (self, step, step->opened) <= now;
     }
-    sim_check (self->sim, sleeps || may_wake, "S9",
-               "the task wakes, and no wait has ended");
+    sim_promise (self->sim, sleeps || may_wake, "S9",
+                 "the task wakes, and no wait has ended");
     if (!sleeps)
         s_run.left_at = 0;
 }
@@ -404,10 +405,10 @@ s_repeat_messages (flow_t *self)
         if (!self->posts [post].taken)
             continue;
         s_send (self, post);
-        sim_check (self->sim,
-                   self->reply.command == STP_ACCEPTED
-                       && self->reply.state == EFFECTS_FOUND,
-                   "S3", "the ended task does not recognize message %u", post);
+        sim_promise (self->sim,
+                     self->reply.command == STP_ACCEPTED
+                         && self->reply.state == EFFECTS_FOUND,
+                     "S3", "the ended task does not recognize message %u", post);
     }
 }
 
@@ -438,7 +439,7 @@ s_live (flow_t *self)
     flow_push (self, 0, &self->task);
     for (uint32_t tick = 0; !task_ended (sim_task (self->sim, self->task.id)->state);
          tick++) {
-        sim_check (self->sim, tick < TICKS_MAX, "L1", "the program does not end");
+        sim_promise (self->sim, tick < TICKS_MAX, "L1", "the program does not end");
         flow_pass (self, TICK_MS);
         s_disturb (self);
         if (s_run.left_at)
@@ -446,7 +447,8 @@ s_live (flow_t *self)
         if (self->task.fence)
             s_run_program (self);
     }
-    sim_check (self->sim, s_has_returned (), "S1", "the task has ended before its program");
+    sim_promise (self->sim, s_has_returned (), "S1",
+                 "the task has ended before its program");
     s_repeat_messages (self);
     flow_stop ();
 }

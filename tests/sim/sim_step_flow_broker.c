@@ -45,7 +45,7 @@ static void
 s_replay (flow_t *self, uint64_t number)
 {
     const char *fault = core_replay (s_standby, number, s_block (number));
-    sim_check (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
+    sim_audit (self->sim, !fault, "S14", "block %lu is refused: %s", number, fault);
 }
 
 static void
@@ -97,7 +97,7 @@ s_receive (flow_t *self, uint32_t session, const stint_writer_t *out)
     sim_broker_t *broker = &self->sim->broker;
     stint_bytes_t frame = stint_writer_bytes (out);
     stint_message_t message;
-    sim_check (self->sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "S2",
+    sim_audit (self->sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "S2",
                "a request is malformed");
     core_receive (broker->core, broker->now, session, &message, &broker->effects);
     self->sim->counts.events++;
@@ -161,7 +161,7 @@ s_take_over (flow_t *self, uint64_t epoch)
     broker->effects.count = 0;
     core_set_fetch (broker->core, s_fetch, broker->core);
     const char *fault = core_recovered (broker->core, broker->now, epoch);
-    sim_check (self->sim, !fault, "S14", "the store is refused: %s", fault);
+    sim_audit (self->sim, !fault, "S14", "the store is refused: %s", fault);
     s_new_standby (self);
     s_connect (self);
 }
@@ -172,7 +172,7 @@ s_crash (flow_t *self)
     const core_t *core = self->sim->broker.core;
     bool commits = sim_random (&self->chance, 2);
     const char *fault = core_audit_fault (core);
-    sim_check (self->sim, !fault, "S14", "this does not hold: %s", fault);
+    sim_audit (self->sim, !fault, "S14", "this does not hold: %s", fault);
     sim_story (self->sim, "broker", 0, "crashes %s its commit",
                commits ? "after" : "before");
     if (commits)
@@ -183,7 +183,7 @@ s_crash (flow_t *self)
         s_new_standby (self);  //  A restart from the disk
     else
         sim_seen (self->sim, RARE_FLOW_LEADER);
-    sim_check (self->sim,
+    sim_audit (self->sim,
                !commits || core_digest_steps (core) == core_digest_steps (s_standby), "S14",
                "the next broker has other steps");
     s_take_over (self, core->epoch + 1);
@@ -221,8 +221,8 @@ s_hear (flow_t *self)
         if (self->workers && reply->command == STP_TASK)
             self->workers->given (reply);
         bool refused = reply->command == STP_ERROR || reply->command == STP_FULL;
-        sim_check (self->sim, !refused || reply->request != 1 || self->workers, "L2",
-                   "a request is refused: %s", reply->text);
+        sim_promise (self->sim, !refused || reply->request != 1 || self->workers, "L2",
+                     "a request is refused: %s", reply->text);
         if (reply->request != 1
             || (!refused && reply->command != STP_OUTCOME
                 && reply->command != STP_ACCEPTED))

@@ -26,21 +26,21 @@ s_judge_wait (flow_t *self, const flow_step_t *step)
 {
     bool first = step->kind == FLOW_FIRST;
     if (strcmp (self->body, first ? "late\n" : "late") == 0) {
-        sim_check (self->sim, step->until <= self->sim->broker.now, "S9",
-                   "wait %s ends early", step->name);
+        sim_promise (self->sim, step->until <= self->sim->broker.now, "S9",
+                     "wait %s ends early", step->name);
         return step->until;
     }
     char *rest = self->body;
     uint64_t word = first ? strtoul (rest, &rest, 10) : step->word;
     uint64_t index = strtoul (rest, &rest, 10);
-    sim_check (self->sim,
-               !*rest && index < self->post_count && self->posts [index].word == word, "S2",
-               "wait %s has a message that nobody has sent to it", step->name);
+    sim_promise (self->sim,
+                 !*rest && index < self->post_count && self->posts [index].word == word,
+                 "S2", "wait %s has a message that nobody has sent to it", step->name);
     flow_post_t *post = &self->posts [index];
-    sim_check (self->sim, !post->taken, "S4", "wait %s has the message of another",
-               step->name);
-    sim_check (self->sim, post->at <= step->until, "S9",
-               "wait %s takes a message that came too late", step->name);
+    sim_promise (self->sim, !post->taken, "S4", "wait %s has the message of another",
+                 step->name);
+    sim_promise (self->sim, post->at <= step->until, "S9",
+                 "wait %s takes a message that came too late", step->name);
     post->taken = true;
     return post->at;
 }
@@ -51,15 +51,15 @@ s_judge_open (flow_t *self, const flow_step_t *step)
     int64_t now = self->sim->broker.now;
     bool waits = self->reply.state == STINT_DELAYED;
     bool backs_off = step->kind == FLOW_WORK && step->failures > 0;
-    sim_check (self->sim, !step->ended, "S5", "step %s has lost its outcome", step->name);
-    sim_check (self->sim, self->reply.attempts == step->failures, "S7",
-               "step %s has failed %u times, not %u", step->name, step->failures,
-               self->reply.attempts);
-    sim_check (self->sim, !waits || step->until > now, "L1", "step %s waits for too long",
-               step->name);
-    sim_check (self->sim,
-               waits || step->until <= now || (step->kind == FLOW_WORK && !backs_off), "S9",
-               "step %s goes on early", step->name);
+    sim_promise (self->sim, !step->ended, "S5", "step %s has lost its outcome", step->name);
+    sim_promise (self->sim, self->reply.attempts == step->failures, "S7",
+                 "step %s has failed %u times, not %u", step->name, step->failures,
+                 self->reply.attempts);
+    sim_promise (self->sim, !waits || step->until > now, "L1", "step %s waits for too long",
+                 step->name);
+    sim_promise (self->sim,
+                 waits || step->until <= now || (step->kind == FLOW_WORK && !backs_off),
+                 "S9", "step %s goes on early", step->name);
 }
 
 void
@@ -72,13 +72,13 @@ flow_judge_answer (flow_t *self, flow_step_t *step)
     if (!failed && self->reply.state != STINT_DONE)
         s_judge_open (self, step);
     else if (step->ended)
-        sim_check (self->sim,
-                   failed == step->failed && strcmp (step->value, self->body) == 0, "S4",
-                   "step %s has another outcome", step->name);
+        sim_promise (self->sim,
+                     failed == step->failed && strcmp (step->value, self->body) == 0, "S4",
+                     "step %s has another outcome", step->name);
     else {
-        sim_check (self->sim,
-                   !failed && step->kind != FLOW_WORK && step->kind != FLOW_CHILD, "S2",
-                   "step %s has an outcome that nobody has recorded", step->name);
+        sim_promise (self->sim,
+                     !failed && step->kind != FLOW_WORK && step->kind != FLOW_CHILD, "S2",
+                     "step %s has an outcome that nobody has recorded", step->name);
         step->ended = s_judge_wait (self, step);
         memcpy (step->value, self->body, FLOW_TEXT);
     }
@@ -98,12 +98,12 @@ s_latest (const flow_t *self, const flow_step_t *step)
 void
 flow_judge_winner (flow_t *self, flow_step_t *step, const flow_step_t *rival)
 {
-    sim_check (self->sim, !rival->won, "S4", "both %s and %s have won their race",
-               step->name, rival->name);
-    sim_check (self->sim, step->ended <= s_latest (self, step), "S1",
-               "wait %s has missed a message", step->name);
-    sim_check (self->sim, step->won || step->ended <= s_latest (self, rival), "S9",
-               "%s wins, and %s has ended before", step->name, rival->name);
+    sim_promise (self->sim, !rival->won, "S4", "both %s and %s have won their race",
+                 step->name, rival->name);
+    sim_promise (self->sim, step->ended <= s_latest (self, step), "S1",
+                 "wait %s has missed a message", step->name);
+    sim_promise (self->sim, step->won || step->ended <= s_latest (self, rival), "S9",
+                 "%s wins, and %s has ended before", step->name, rival->name);
     if (step->won && rival->ended)
         sim_seen (self->sim, RARE_FLOW_RACE);
     if (step->won && step->failed)

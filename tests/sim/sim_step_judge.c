@@ -90,16 +90,16 @@ s_judge_attempt (sim_t *self, const sim_step_t *step, const sim_step_ask_t *ask)
     const task_t *task = sim_task (self, ask->id);
     bool newest = truth->begun_id != ask->id || truth->begun_fence <= ask->fence;
     bool enters = ask->what == SIM_BEGIN || ask->what >= SIM_WAIT;
-    sim_check (self,
-               newest && task && task->state == STINT_RUNNING && task->fence == ask->fence,
-               "S4", "attempt %lx of task %lu uses step %s and is over", ask->fence,
-               ask->id, sim_step_text (ask->name));
-    sim_check (
+    sim_promise (
+        self, newest && task && task->state == STINT_RUNNING && task->fence == ask->fence,
+        "S4", "attempt %lx of task %lu uses step %s and is over", ask->fence, ask->id,
+        sim_step_text (ask->name));
+    sim_promise (
         self, !enters || step->used != ask->fence || !step->use || step->use == ask->use,
         "S4", "two commands of task %lu use step %s", ask->id, sim_step_text (ask->name));
-    sim_check (self, !sim_clean_up_runs (self, ask->id), "S4",
-               "task %lu uses step %s, and its cancelled program may still run", ask->id,
-               sim_step_text (ask->name));
+    sim_promise (self, !sim_clean_up_runs (self, ask->id), "S4",
+                 "task %lu uses step %s, and its cancelled program may still run", ask->id,
+                 sim_step_text (ask->name));
 }
 
 //  Checks that the failures of a task are reset by the first new record of an attempt that
@@ -114,11 +114,11 @@ s_judge_progress (sim_t *self, sim_steps_t *known, const sim_step_ask_t *ask, bo
                 || (known->last != SIM_LAST_UNKNOWN
                     && known->steps [known->last - 1].used == ask->fence);
     bool resets = first && known->recorded != ask->fence && used;
-    sim_check (self,
-               known->last == SIM_LAST_UNKNOWN
-                   || failures == (resets ? 0 : s_before.failures),
-               "S7", "task %lu had %u failures before step %s, and has %u", known->id,
-               s_before.failures, sim_step_text (ask->name), failures);
+    sim_predict (self,
+                 known->last == SIM_LAST_UNKNOWN
+                     || failures == (resets ? 0 : s_before.failures),
+                 "S7", "task %lu had %u failures before step %s, and has %u", known->id,
+                 s_before.failures, sim_step_text (ask->name), failures);
     if (failures < s_before.failures)
         sim_seen (self, RARE_STEP_PROGRESS);
     if (first)
@@ -133,10 +133,10 @@ s_judge_progress (sim_t *self, sim_steps_t *known, const sim_step_ask_t *ask, bo
 static void
 s_judge_none (sim_t *self, const sim_step_t *step, const sim_step_ask_t *ask)
 {
-    sim_check (self, !step->value.size, "S5", "step %s of task %lu had a result",
-               sim_step_text (ask->name), ask->id);
-    sim_check (self, !step->once || step->once == ask->fence, "S4",
-               "step %s of task %lu begins again", sim_step_text (ask->name), ask->id);
+    sim_promise (self, !step->value.size, "S5", "step %s of task %lu had a result",
+                 sim_step_text (ask->name), ask->id);
+    sim_promise (self, !step->once || step->once == ask->fence, "S4",
+                 "step %s of task %lu begins again", sim_step_text (ask->name), ask->id);
 }
 
 //  Checks that a program is told to wait only as long as there is a reason, and notes when
@@ -150,11 +150,11 @@ s_judge_wait (sim_t *self, sim_steps_t *known, sim_step_t *step,
     int64_t now = self->broker.now;
     const char *name = sim_step_text (message->group);
     int64_t until = message->count > 0 ? now + (int64_t) message->count - 1 : STEPS_NEVER;
-    sim_check (self, !sim_post_first (known, sim_step_word (known->id, message->group)),
-               "S1", "step %s of task %lu waits, and its message was accepted", name,
-               known->id);
-    sim_check (self, !step->told || step->until > now, "L1",
-               "step %s of task %lu waits for too long", name, known->id);
+    sim_promise (self, !sim_post_first (known, sim_step_word (known->id, message->group)),
+                 "S1", "step %s of task %lu waits, and its message was accepted", name,
+                 known->id);
+    sim_promise (self, !step->told || step->until > now, "L1",
+                 "step %s of task %lu waits for too long", name, known->id);
     step->told = step->told && step->waits == message->items [0].fence;
     step->waits = message->items [0].fence;
     if (step->told)
@@ -171,10 +171,10 @@ s_judge_result (sim_t *self, sim_steps_t *known, sim_step_t *step, sim_step_ask_
     const char *name = sim_step_text (ask->name);
     bool waits = ask->what == SIM_WAIT;
     bool message = waits && ask->value.nonce % (1 << SIM_NAME_BITS) >= SIM_STEPS;
-    sim_check (self, ask->value.size > 0 && ask->value.of == known->id, "S5",
-               "the result of step %s of task %lu is gone", name, known->id);
-    sim_check (self, !step->value.size || s_same (&step->value, &ask->value), "S4",
-               "step %s of task %lu has another result", name, known->id);
+    sim_promise (self, ask->value.size > 0 && ask->value.of == known->id, "S5",
+                 "the result of step %s of task %lu is gone", name, known->id);
+    sim_promise (self, !step->value.size || s_same (&step->value, &ask->value), "S4",
+                 "step %s of task %lu has another result", name, known->id);
     step->waits = 0;
     step->told = false;
     if (s_before.result || !waits) {
@@ -184,18 +184,18 @@ s_judge_result (sim_t *self, sim_steps_t *known, sim_step_t *step, sim_step_ask_
     ask->fresh = true;
     if (message) {
         const sim_post_t *taken = sim_post_find (known, ask->value.nonce);
-        sim_check (self, !taken || !s_before.recorded || taken->at <= step->until, "S9",
-                   "step %s of task %lu takes a message that came too late", name,
-                   known->id);
+        sim_promise (self, !taken || !s_before.recorded || taken->at <= step->until, "S9",
+                     "step %s of task %lu takes a message that came too late", name,
+                     known->id);
         sim_post_taken (self, known, ask);
         return;
     }
-    sim_check (self, self->broker.now >= step->from, "S9",
-               "step %s of task %lu waits no longer, %ld ms early", name, known->id,
-               step->from - self->broker.now);
+    sim_promise (self, self->broker.now >= step->from, "S9",
+                 "step %s of task %lu waits no longer, %ld ms early", name, known->id,
+                 step->from - self->broker.now);
     const sim_post_t *post = sim_post_first (known, sim_step_word (known->id, ask->name));
-    sim_check (self, !post || (step->from && post->at > step->from), "S1",
-               "step %s of task %lu has not got its message", name, known->id);
+    sim_promise (self, !post || (step->from && post->at > step->from), "S1",
+                 "step %s of task %lu has not got its message", name, known->id);
 }
 
 //  Checks that no result remains when a program is told so: it would run that step again.
@@ -209,9 +209,9 @@ s_judge_all (sim_t *self, const sim_steps_t *known, const sim_step_ask_t *ask)
             continue;
         //  A higher fence is that of an attempt that a crash has undone (PROTOCOL.md, "One
         //  result for each task")
-        sim_check (self, step->used >= ask->fence, "S5",
-                   "task %lu has all its results, and not that of %s", known->id,
-                   sim_step_text (name));
+        sim_promise (self, step->used >= ask->fence, "S5",
+                     "task %lu has all its results, and not that of %s", known->id,
+                     sim_step_text (name));
         sim_seen (self, RARE_STEP_ALL);
     }
 }
@@ -229,18 +229,18 @@ s_judge_outcome (sim_t *self, sim_steps_t *known, const sim_message_t *message,
         s_judge_wait (self, known, step, message);
     if (reply->state == STINT_DONE) {
         stint_bytes_t bytes = sim_broker_fetch (reply->place, self);
-        sim_check (self, sim_body_read (self, bytes, false, &ask->value), "S2",
-                   "the result of step %s of task %lu is not what was sent",
-                   sim_step_text (ask->name), known->id);
+        sim_promise (self, sim_body_read (self, bytes, false, &ask->value), "S2",
+                     "the result of step %s of task %lu is not what was sent",
+                     sim_step_text (ask->name), known->id);
         s_judge_result (self, known, step, ask);
     }
     else
         s_judge_none (self, step, ask);
     bool begins = ask->what == SIM_BEGIN && ask->name == SIM_TRANSFER
                   && reply->state == STINT_RUNNING && !s_before.recorded;
-    sim_check (self, !begins || !s_is_doubted (self, known), "S4",
-               "task %lu may have run its step %s before the restore", known->id,
-               sim_step_text (ask->name));
+    sim_promise (self, !begins || !s_is_doubted (self, known), "S4",
+                 "task %lu may have run its step %s before the restore", known->id,
+                 sim_step_text (ask->name));
     bool records = children ? s_step (self, message)->number != s_before.number
                             : (waits && !s_before.waits) || begins || ask->fresh;
     s_judge_progress (self, known, ask, records);
@@ -258,9 +258,9 @@ s_judge_accepted (sim_t *self, sim_steps_t *known, const sim_message_t *message,
     ask->value = message->items [0].body;
     ask->fresh = ask->what == SIM_END && !s_before.result;
     if (ask->what == SIM_END)
-        sim_check (self, !step->value.size || s_same (&step->value, &ask->value), "S4",
-                   "step %s of task %lu gets a second result", sim_step_text (ask->name),
-                   known->id);
+        sim_promise (self, !step->value.size || s_same (&step->value, &ask->value), "S4",
+                     "step %s of task %lu gets a second result", sim_step_text (ask->name),
+                     known->id);
     else
         s_change (step);
     step->waits = 0;
@@ -288,9 +288,9 @@ s_judge_begun (sim_t *self, sim_steps_t *known, const sim_message_t *message)
     sim_seen (self, RARE_STEP_BEGUN);
     if (s_before.recorded)
         return;
-    sim_check (self, s_is_doubted (self, known) || known->undecided, "L1",
-               "step %s of task %lu has not begun, and is refused",
-               sim_step_text (message->group), known->id);
+    sim_promise (self, s_is_doubted (self, known) || known->undecided, "L1",
+                 "step %s of task %lu has not begun, and is refused",
+                 sim_step_text (message->group), known->id);
     sim_seen (self, RARE_STEP_DOUBTED);
     known->last = SIM_LAST_UNKNOWN;
     known->recorded = message->items [0].fence;
@@ -302,10 +302,10 @@ s_judge_refusal (sim_t *self, sim_steps_t *known, const sim_message_t *message,
 {
     const task_t *task = sim_task (self, message->id);
     bool stale = strcmp (reply->code, "stale") == 0;
-    sim_check (self,
-               !stale || !task || task->state != STINT_RUNNING
-                   || task->fence != message->items [0].fence,
-               "L2", "task %lu runs, and cannot use its steps", message->id);
+    sim_promise (self,
+                 !stale || !task || task->state != STINT_RUNNING
+                     || task->fence != message->items [0].fence,
+                 "L2", "task %lu runs, and cannot use its steps", message->id);
     if (stale)
         sim_seen (self, RARE_STEP_STALE);
     if (stale && task && !leave_is_suspended (self->broker.core, task))

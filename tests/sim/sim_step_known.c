@@ -150,14 +150,15 @@ s_look_at (sim_t *self, sim_steps_t *known)
     for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
         const char *text = sim_step_text (name);
         uint32_t slot = steps_find (steps, known->id, stint_bytes_of (text));
-        sim_check (self,
-                   !known->steps [name].value.size || steps_row (steps, slot)->place.block,
-                   "S5", "step %s of task %lu is lost", text, known->id);
-        sim_check (self, !known->steps [name].batch || steps_row (steps, slot)->place.block,
-                   "S5", "task %lu has lost its children", known->id);
+        sim_promise (
+            self, !known->steps [name].value.size || steps_row (steps, slot)->place.block,
+            "S5", "step %s of task %lu is lost", text, known->id);
+        sim_promise (self,
+                     !known->steps [name].batch || steps_row (steps, slot)->place.block,
+                     "S5", "task %lu has lost its children", known->id);
     }
     for (uint8_t word = 0; word < SIM_WORDS; word++)
-        sim_check (
+        sim_promise (
             self,
             !sim_post_first (known, word)
                 || steps_message (steps, known->id, stint_bytes_of (sim_step_words [word])),
@@ -202,6 +203,6 @@ void
 sim_step_undone (sim_t *self, uint64_t task)
 {
     const sim_steps_t *known = sim_steps_find (self, task);
-    sim_check (self, !known || !known->begun, "S3",
-               "task %lu has begun a step, and comes again with another number", task);
+    sim_promise (self, !known || !known->begun, "S3",
+                 "task %lu has begun a step, and comes again with another number", task);
 }

@@ -30,14 +30,14 @@ sim_post_sent (sim_t *self, sim_steps_t *known, const sim_message_t *message,
     sim_post_t *before = s_same_key (known, message->cursor, sender);
     ask->value = message->items [0].body;
     if (reply->state == EFFECTS_FOUND) {
-        sim_check (self, before || known->many || known->forgot, "S1",
-                   "a new message to task %lu is taken for an old one", known->id);
+        sim_promise (self, before || known->many || known->forgot, "S1",
+                     "a new message to task %lu is taken for an old one", known->id);
         sim_seen (self, RARE_MESSAGE_AGAIN);
         ask->value.nonce = before ? before->nonce : 0;
         return;
     }
-    sim_check (self, !before || !before->acked, "S3",
-               "a message to task %lu is accepted twice", known->id);
+    sim_promise (self, !before || !before->acked, "S3",
+                 "a message to task %lu is accepted twice", known->id);
     if (before)
         before->unique = 0;  //  A crash has lost it
     if (known->post_count == SIM_MESSAGES) {
@@ -60,15 +60,15 @@ sim_post_taken (sim_t *self, sim_steps_t *known, const sim_step_ask_t *ask)
     const char *name = sim_step_text (ask->name);
     sim_post_t *taken = sim_post_find (known, ask->value.nonce);
     const sim_post_t *first = sim_post_first (known, word);
-    sim_check (self, taken ? taken->word == word : known->many, "S2",
-               "step %s of task %lu has a message that nobody has sent to it", name,
-               known->id);
+    sim_promise (self, taken ? taken->word == word : known->many, "S2",
+                 "step %s of task %lu has a message that nobody has sent to it", name,
+                 known->id);
     if (!taken)
         return;
-    sim_check (self, !taken->taker, "S4", "steps %s and %s of task %lu have one message",
-               sim_step_text ((uint8_t) (taken->taker - 1)), name, known->id);
-    sim_check (self, !first || first >= taken, "S9",
-               "step %s of task %lu has passed over a message", name, known->id);
+    sim_promise (self, !taken->taker, "S4", "steps %s and %s of task %lu have one message",
+                 sim_step_text ((uint8_t) (taken->taker - 1)), name, known->id);
+    sim_promise (self, !first || first >= taken, "S9",
+                 "step %s of task %lu has passed over a message", name, known->id);
     taken->taker = ask->name + 1u;
     sim_seen (self, RARE_MESSAGE_TAKEN);
 }
@@ -86,13 +86,13 @@ sim_step_failures (sim_t *self, const task_t *task)
 void
 sim_step_ended (sim_t *self, uint32_t index, const task_t *task)
 {
-    sim_check (self,
-               task->state == STINT_DELAYED
-                   && task->failures == self->before.tasks [index].failures
-                   && task->attempts == self->before.tasks [index].attempts,
-               "S7", "task %lu waits, and is %s after %u failures and %u attempts",
-               task->id, stint_state_name ((stint_state_t) task->state), task->failures,
-               task->attempts);
+    sim_promise (self,
+                 task->state == STINT_DELAYED
+                     && task->failures == self->before.tasks [index].failures
+                     && task->attempts == self->before.tasks [index].attempts,
+                 "S7", "task %lu waits, and is %s after %u failures and %u attempts",
+                 task->id, stint_state_name ((stint_state_t) task->state), task->failures,
+                 task->attempts);
     sim_seen (self, RARE_WAITED);
 }
 
@@ -122,9 +122,9 @@ sim_step_results (sim_t *self, const sim_message_t *message, uint32_t session)
             continue;
         for (uint8_t name = 0; name < (uint8_t) SIM_STEPS; name++) {
             const sim_step_t *step = &known->steps [name];
-            sim_check (self, waits || !step->told || step->waits != item->fence, "S1",
-                       "step %s of task %lu was told to wait, and does not",
-                       sim_step_text (name), item->id);
+            sim_promise (self, waits || !step->told || step->waits != item->fence, "S1",
+                         "step %s of task %lu was told to wait, and does not",
+                         sim_step_text (name), item->id);
         }
         known->parted = waits ? item->fence : 0;
         known->heard = false;
@@ -168,8 +168,8 @@ sim_step_given (sim_t *self, const reply_t *reply)
         for (uint8_t name = SIM_ASK; name < (uint8_t) SIM_STEPS; name++)
             waits += s_waits_for (known, name, word) && known->steps [name].told
                      && known->steps [name].from > self->broker.now;
-        sim_check (self, excused || waits <= messages, "S9",
-                   "task %lu begins, and %u of its steps still wait", known->id, waits);
+        sim_promise (self, excused || waits <= messages, "S9",
+                     "task %lu begins, and %u of its steps still wait", known->id, waits);
     }
     if (!sim_truth_of (self, reply->id)->retried)
         sim_children_given (self, known);
@@ -215,5 +215,5 @@ sim_step_ran (sim_t *self, bool done)
     bool waits = postponed || sim_children_run (self, task);
     for (uint8_t word = 0; word <= SIM_WORDS; word++)
         waits |= s_may_wait (self, known, word);
-    sim_check (self, waits, "L1", "task %lu waits, and its steps have all", id);
+    sim_predict (self, waits, "L1", "task %lu waits, and its steps have all", id);
 }

@@ -90,9 +90,9 @@ static void
 s_judge_count (void)
 {
     uint64_t count = row_group (s_flow.sim->broker.core, s_group ())->unread;
-    sim_check (s_flow.sim, count == s_scene.counted, "S1",
-               "%lu messages were not read, and the broker reports %lu", s_scene.counted,
-               count);
+    sim_promise (s_flow.sim, count == s_scene.counted, "S1",
+                 "%lu messages were not read, and the broker reports %lu", s_scene.counted,
+                 count);
 }
 
 static void
@@ -100,14 +100,14 @@ s_judge_successor (uint64_t task, const char *payload)
 {
     const core_t *core = s_flow.sim->broker.core;
     uint64_t id = s_holder ();
-    sim_check (s_flow.sim, !id == !payload, "S1", "task %lu has %s successor", task,
-               id ? "a" : "no");
+    sim_promise (s_flow.sim, !id == !payload, "S1", "task %lu has %s successor", task,
+                 id ? "a" : "no");
     if (!id)
         return;
     s_scene.newest = id;
     stint_bytes_t found = task_bytes (core, task_payload (sim_task (s_flow.sim, id)));
-    sim_check (s_flow.sim, word_is (found, payload), "S2", "task %lu has a wrong payload",
-               id);
+    sim_promise (s_flow.sim, word_is (found, payload), "S2", "task %lu has a wrong payload",
+                 id);
 }
 
 //  Decides the fate of the messages of a task that has ended, and compares the broker's.
@@ -147,10 +147,10 @@ s_judge_read (void)
     }
     long index = *s_flow.body ? strtol (s_flow.body, NULL, 10) : -1;
     long due = first ? first - s_scene.messages : -1;
-    sim_check (s_flow.sim, index < 0 || s_scene.messages [index].fate != READ, "S4",
-               "message %ld is read twice", index);
-    sim_check (s_flow.sim, index == due, "S1", "message %ld is read, and not %ld", index,
-               due);
+    sim_promise (s_flow.sim, index < 0 || s_scene.messages [index].fate != READ, "S4",
+                 "message %ld is read twice", index);
+    sim_promise (s_flow.sim, index == due, "S1", "message %ld is read, and not %ld", index,
+                 due);
     if (first)
         first->fate = READ;
     s_scene.has_read |= first != NULL;
@@ -163,15 +163,15 @@ s_judge_accepted (s_message_t *message, uint64_t task)
 {
     bool is_open = task == s_holder ();
     if (message->fate == HELD || message->fate == READ)
-        sim_check (s_flow.sim, s_flow.reply.state == EFFECTS_FOUND, "S4",
-                   "message %ld is stored twice", message - s_scene.messages);
+        sim_promise (s_flow.sim, s_flow.reply.state == EFFECTS_FOUND, "S4",
+                     "message %ld is stored twice", message - s_scene.messages);
     else if (is_open) {
         message->fate = HELD;
         message->place = ++s_scene.arrived;
         s_scene.payload = message->payload ? message->payload : s_scene.payload;
     }
-    sim_check (s_flow.sim, message->fate != UNSENT, "S1",
-               "task %lu has ended, and takes a message", task);
+    sim_promise (s_flow.sim, message->fate != UNSENT, "S1",
+                 "task %lu has ended, and takes a message", task);
     if (!is_open)
         sim_seen (s_flow.sim, RARE_MESSAGE_LATE);
 }
@@ -340,8 +340,8 @@ s_sleep (const char *name)
     s_leave (LEASE_LATER);
     s_change (STP_RETRY);
     flow_pass (&s_flow, 1);
-    sim_check (s_flow.sim, s_scene.running.fence, "L1",
-               "a retry does not start a waiting task");
+    sim_promise (s_flow.sim, s_scene.running.fence, "L1",
+                 "a retry does not start a waiting task");
 }
 
 static void

@@ -100,17 +100,17 @@ s_check_start (sim_t *self, const world_t *world, known_t *task)
         const task_t *row = s_row (self, other);
         if (other == task || task_ended (row->state))
             continue;
-        sim_check (self, !task->ordered || !other->ordered || row->failures == 0, "S49",
-                   "task %lu overtakes task %lu, which has begun", task->id, other->id);
+        sim_promise (self, !task->ordered || !other->ordered || row->failures == 0, "S49",
+                     "task %lu overtakes task %lu, which has begun", task->id, other->id);
         if (row->state != STINT_RUNNING || row->fence != other->fence)
             continue;
         if (s_lease (self, other)->ticket / TICKETS == lease->ticket / TICKETS)
             gpu += s_needs [other->needs].gpu;
-        sim_check (self, !task->hasty || !other->hasty || other->group != task->group,
-                   "S47", "the suspects %lu and %lu run together", task->id, other->id);
+        sim_predict (self, !task->hasty || !other->hasty || other->group != task->group,
+                     "S47", "the suspects %lu and %lu run together", task->id, other->id);
     }
-    sim_check (self, s_fits (lease->name, task, gpu), "S45", "take %s gets task %lu",
-               lease->name, task->id);
+    sim_promise (self, s_fits (lease->name, task, gpu), "S45", "take %s gets task %lu",
+                 lease->name, task->id);
 }
 
 static void
@@ -119,10 +119,10 @@ s_check_ready (sim_t *self, const known_t *task)
     const take_pool_t *takes = &self->broker.core->leases.takes;
     //  A suspect waits for its turn (PROTOCOL.md, "Timed leases")
     for (uint32_t slot = 1; !s_row (self, task)->apart && slot <= takes->used; slot++)
-        sim_check (self,
-                   !takes->pool [slot].key || !s_fits (takes->pool [slot].name, task, 0),
-                   "S45", "take %s waits although task %lu is ready",
-                   takes->pool [slot].name, task->id);
+        sim_promise (self,
+                     !takes->pool [slot].key || !s_fits (takes->pool [slot].name, task, 0),
+                     "S45", "take %s waits although task %lu is ready",
+                     takes->pool [slot].name, task->id);
 }
 
 static void
@@ -140,7 +140,7 @@ s_check (sim_t *self, world_t *world)
         if (row->state == STINT_READY)
             s_check_ready (self, task);
         //  A restart ends the wait (PROTOCOL.md, "Timed leases")
-        sim_check (self,
+        sim_audit (self,
                    task->epoch != core->epoch || self->broker.now >= task->stops_at
                        || revoke_runs (core, after_key (task->id, false)),
                    "S48", "the program of task %lu counts as ended", task->id);
@@ -257,12 +257,12 @@ s_revoke (sim_t *self, world_t *world)
     s_keys [key].groups [RIGHT_SERVE][0] = 'q';
     for (size_t at = 0; at < world->count; at++) {
         const task_t *row = s_row (self, &world->tasks [at]);
-        sim_check (self,
-                   !held [at]
-                       || ((row->state != STINT_RUNNING || row->fence != held [at])
-                           && row->failures == world->tasks [at].failures),
-                   "S46", "task %lu stays with a key without the right, or has failed",
-                   row->id);
+        sim_promise (self,
+                     !held [at]
+                         || ((row->state != STINT_RUNNING || row->fence != held [at])
+                             && row->failures == world->tasks [at].failures),
+                     "S46", "task %lu stays with a key without the right, or has failed",
+                     row->id);
     }
 }
 

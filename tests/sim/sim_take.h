@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The world uses the broker of sim_gateway.h. Takes wait, leases expire, keys lose their
-//  right, and tasks are cancelled and retried. It checks these promises:
+//  right, and tasks are cancelled and retried. It checks these rules:
 //
 //    S45  A take gets only tasks of its groups that fit into its offers together, and does
 //         not wait while such a task is ready.

@@ -57,17 +57,17 @@ s_compare (sim_t *self, s_watched_t *known, const task_t *task)
     if (known->size == 0 && place.size > 0 && s_sum (self, place, &known->sum))
         known->size = place.size;
     if (known->size == 0) {
-        sim_check (self, !known->due || place.size > 0, "S5", "task %lu got no record",
-                   known->id);
+        sim_promise (self, !known->due || place.size > 0, "S5", "task %lu got no record",
+                     known->id);
         known->id = 0;
         return;
     }
-    sim_check (self,
-               place.size == known->size && task_payload (task).size == known->payload,
-               "S5", "task %lu has lost its record or its payload", known->id);
+    sim_promise (self,
+                 place.size == known->size && task_payload (task).size == known->payload,
+                 "S5", "task %lu has lost its record or its payload", known->id);
     if (place.block != known->block && s_sum (self, place, &sum))
-        sim_check (self, sum == known->sum, "S5", "the record of task %lu has changed",
-                   known->id);
+        sim_promise (self, sum == known->sum, "S5", "the record of task %lu has changed",
+                     known->id);
     known->block = place.block;
 }
 

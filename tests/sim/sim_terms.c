@@ -173,7 +173,7 @@ s_judge_priority (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
             || pause_holds (core, (uint32_t) (task - core->tasks.tasks.pool)))
             continue;
         bool higher = s_priority (other) > s_priority (truth);
-        sim_check (
+        sim_predict (
             self,
             !higher
                 || groups_lane_room (&core->groups, groups_lane (&core->groups, task)) == 0
@@ -196,8 +196,8 @@ s_judge_key (sim_t *self, const sim_truth_t *truth, uint64_t most)
         running += other->group == truth->group && other->terms.key == truth->terms.key
                    && task && task->state == STINT_RUNNING;
     }
-    sim_check (self, running <= most, "S12", "%u tasks of key %s run, of %lu", running,
-               s_names [truth->terms.key], most);
+    sim_promise (self, running <= most, "S12", "%u tasks of key %s run, of %lu", running,
+                 s_names [truth->terms.key], most);
 }
 
 //  Checks a task that must run in order: all earlier tasks of its order must have ended,
@@ -213,9 +213,10 @@ s_judge_order (sim_t *self, const sim_truth_t *truth)
             || other->id >= truth->id || other->retried || sim_depend_waits (other))
             continue;
         const task_t *task = s_task (self, other);
-        sim_check (self, !task || task_ended (task->state), "S18",
-                   "task %lu begins, and task %lu before it in its order is %s", truth->id,
-                   other->id, task ? stint_state_name ((stint_state_t) task->state) : "");
+        sim_promise (self, !task || task_ended (task->state), "S18",
+                     "task %lu begins, and task %lu before it in its order is %s",
+                     truth->id, other->id,
+                     task ? stint_state_name ((stint_state_t) task->state) : "");
     }
 }
 
@@ -231,11 +232,11 @@ s_judge_meta (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
     out.size = 0;
     if (truth->terms.meta)
         s_write_meta (&truth->terms, &out);
-    sim_check (self,
-               meta.size == out.size && reply->meta == task->meta
-                   && (meta.size == 0 || memcmp (meta.data, out.data, meta.size) == 0),
-               "S2", "task %lu has %zu bytes of metadata, and not those of its push: %zu",
-               reply->id, meta.size, out.size);
+    sim_promise (self,
+                 meta.size == out.size && reply->meta == task->meta
+                     && (meta.size == 0 || memcmp (meta.data, out.data, meta.size) == 0),
+                 "S2", "task %lu has %zu bytes of metadata, and not those of its push: %zu",
+                 reply->id, meta.size, out.size);
 }
 
 void
@@ -257,15 +258,15 @@ sim_terms_given (sim_t *self, const sim_truth_t *truth, const reply_t *reply)
         s_judge_key (self, truth, settings.key_running);
     if (terms->order)
         s_judge_order (self, truth);
-    sim_check (self, !terms->expires || reply->attempts > 1 || age < terms->expires, "S9",
-               "task %lu begins %ld ms after its push and expired after %u", reply->id, age,
-               terms->expires);
-    sim_check (self, !terms->deadline || age < terms->deadline, "S9",
-               "task %lu begins %ld ms after its push, its deadline is %u", reply->id, age,
-               terms->deadline);
+    sim_promise (self, !terms->expires || reply->attempts > 1 || age < terms->expires, "S9",
+                 "task %lu begins %ld ms after its push and expired after %u", reply->id,
+                 age, terms->expires);
+    sim_promise (self, !terms->deadline || age < terms->deadline, "S9",
+                 "task %lu begins %ld ms after its push, its deadline is %u", reply->id,
+                 age, terms->deadline);
     uint64_t limit = terms->time_limit ? terms->time_limit : settings.time_limit;
-    sim_check (self, reply->limit_ms == limit, "S2", "task %lu may run %lu ms, not %lu",
-               reply->id, reply->limit_ms, limit);
+    sim_promise (self, reply->limit_ms == limit, "S2", "task %lu may run %lu ms, not %lu",
+                 reply->id, reply->limit_ms, limit);
     if (terms->order && reply->durable)
         sim_seen (self, RARE_ORDER_GATE);
 }
@@ -292,7 +293,7 @@ sim_terms_run (sim_t *self)
     //  broker")
     if (tasks->dues.count > 0 && !core->awaiting) {
         const task_t *first = &tasks->tasks.pool [tasks->dues.slots [0]];
-        sim_check (self, first->due > self->broker.now, "S9",
+        sim_audit (self, first->due > self->broker.now, "S9",
                    "task %lu is %s, and its time was over at %ld", first->id,
                    stint_state_name ((stint_state_t) first->state), first->due);
     }

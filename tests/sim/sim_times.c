@@ -86,10 +86,10 @@ s_judge (sim_t *self, const timetable_row_t *row)
     //  After a reboot, the wall clock measures the downtime (PROTOCOL.md, "Restart of the
     //  broker")
     int64_t unsure = self->clock.unsure - s_lives [which].unsure + SLACK_MS;
-    sim_check (self,
-               labs (times * row->cron.every_ms - passed) <= row->cron.every_ms + unsure,
-               "S9", "schedule %s of every %ld ms had %ld times in %ld ms", row->name,
-               row->cron.every_ms, times, passed);
+    sim_promise (self,
+                 labs (times * row->cron.every_ms - passed) <= row->cron.every_ms + unsure,
+                 "S9", "schedule %s of every %ld ms had %ld times in %ld ms", row->name,
+                 row->cron.every_ms, times, passed);
 }
 
 static void

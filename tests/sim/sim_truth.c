@@ -51,22 +51,23 @@ sim_truth_name (sim_t *self, uint32_t which, uint64_t id)
     if (truth->id == id)
         return;
     if (truth->id) {
-        sim_check (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
-                   truth->id, id);
-        sim_check (self, truth->begun_id != truth->id || truth->id <= self->past.task, "S3",
-                   "a worker has received task %lu, and its push gets the number %lu",
-                   truth->id, id);
+        sim_promise (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
+                     truth->id, id);
+        sim_promise (self, truth->begun_id != truth->id || truth->id <= self->past.task,
+                     "S3",
+                     "a worker has received task %lu, and its push gets the number %lu",
+                     truth->id, id);
         sim_step_undone (self, truth->id);
         sim_seen (self, RARE_PUSH_UNDONE);
     }
-    sim_check (self, id > self->past.task, "S3",
-               "task %lu is a new one, and was given out before the restore", id);
+    sim_promise (self, id > self->past.task, "S3",
+                 "task %lu is a new one, and was given out before the restore", id);
     uint32_t at = s_place (self, id);
-    sim_check (self, !self->ids [at].id || self->ids [at].truth == which, "S3",
-               "task %lu is two tasks", id);
+    sim_promise (self, !self->ids [at].id || self->ids [at].truth == which, "S3",
+                 "task %lu is two tasks", id);
     self->ids [at].id = id;
     self->ids [at].truth = which;
-    sim_check (self, ++self->id_count < IDS, "model", "too many numbers");
+    sim_audit (self, ++self->id_count < IDS, "model", "too many numbers");
     truth->id = id;
     const task_t *task = sim_task (self, id);
     truth->last_at = self->broker.now;
@@ -81,7 +82,7 @@ void
 sim_truth_told (sim_t *self, uint64_t id, uint8_t state, uint64_t fence, uint32_t nonce)
 {
     sim_truth_t *truth = sim_truth_of (self, id);
-    sim_check (self, truth, "S2", "task %lu ended, and nobody pushed it", id);
+    sim_promise (self, truth, "S2", "task %lu ended, and nobody pushed it", id);
     //  An earlier end of a retried task may be reported late; only a success is final
     //  (PROTOCOL.md, "One result for each task")
     if (truth->retried && truth->told == STINT_DONE && state != STINT_DONE)
@@ -94,11 +95,11 @@ sim_truth_told (sim_t *self, uint64_t id, uint8_t state, uint64_t fence, uint32_
     }
     if (truth->nonce == NONCE_UNKNOWN)
         truth->nonce = nonce;
-    sim_check (self, truth->told == state, "S17", "task %lu ended as %s, then as %s", id,
-               stint_state_name ((stint_state_t) truth->told),
-               stint_state_name ((stint_state_t) state));
-    sim_check (self, truth->result_fence == fence && truth->nonce == nonce, "S4",
-               "task %lu has two results", id);
+    sim_promise (self, truth->told == state, "S17", "task %lu ended as %s, then as %s", id,
+                 stint_state_name ((stint_state_t) truth->told),
+                 stint_state_name ((stint_state_t) state));
+    sim_promise (self, truth->result_fence == fence && truth->nonce == nonce, "S4",
+                 "task %lu has two results", id);
 }
 
 void
@@ -141,8 +142,8 @@ s_look_at (sim_t *self, sim_truth_t *truth)
     if (!slot && !truth->accepted)
         return;
     if (!slot) {
-        sim_check (self, s_may_be_gone (self, truth), "S1",
-                   "task %lu was accepted and is lost", truth->id);
+        sim_promise (self, s_may_be_gone (self, truth), "S1",
+                     "task %lu was accepted and is lost", truth->id);
         if (truth->ended && truth->until <= self->broker.now)
             sim_seen (self, RARE_DROPPED);
         truth->settled = true;
@@ -152,14 +153,14 @@ s_look_at (sim_t *self, sim_truth_t *truth)
     truth->ended = task_ended (task->state) ? task->state : 0;
     truth->until = truth->ended ? room_kept_until (core, task) : 0;
     bool again = truth->retried && truth->told != STINT_DONE;
-    sim_check (self, !truth->told || again || truth->told == task->state, "S4",
-               "task %lu ended as %s and is %s", truth->id,
-               stint_state_name ((stint_state_t) truth->told),
-               stint_state_name ((stint_state_t) task->state));
-    sim_check (self, truth->told != STINT_DONE || task->fence == truth->result_fence, "S4",
-               "task %lu has the result of another attempt", truth->id);
+    sim_promise (self, !truth->told || again || truth->told == task->state, "S4",
+                 "task %lu ended as %s and is %s", truth->id,
+                 stint_state_name ((stint_state_t) truth->told),
+                 stint_state_name ((stint_state_t) task->state));
+    sim_promise (self, truth->told != STINT_DONE || task->fence == truth->result_fence,
+                 "S4", "task %lu has the result of another attempt", truth->id);
     //  An interrupted attempt counts as lost, but keeps its number (PROTOCOL.md, RETURN)
-    sim_check (self,
+    sim_audit (self,
                (uint32_t) (task->failures + task->lost)
                    <= task->attempts + truth->interrupted + 1u,
                "S7", "task %lu has failed or was lost more often than it ran", truth->id);
@@ -211,8 +212,8 @@ s_audit_leases (sim_t *self)
         if (unread_since != CORE_NEVER && unread_since > since)
             since = unread_since;
         int64_t silent = self->broker.now - since;
-        sim_check (self, !session->used || session->gone || silent <= lease, "L2",
-                   "session %u is silent for %ld ms and has its lease", slot, silent);
+        sim_promise (self, !session->used || session->gone || silent <= lease, "L2",
+                     "session %u is silent for %ld ms and has its lease", slot, silent);
     }
 }
 
@@ -225,11 +226,11 @@ sim_truth_audit (sim_t *self)
     const char *fault = core_audit_fault (core);
     if (!fault)
         fault = core_audit_counts (core);
-    sim_check (self, !fault, "S11", "this does not hold: %s", fault);
+    sim_audit (self, !fault, "S11", "this does not hold: %s", fault);
     sim_note_audit (self);
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
         const group_t *group = &core->groups.groups.pool [slot];
-        sim_check (self, group_held (group) <= core->tasks.tasks.capacity, "S12",
+        sim_audit (self, group_held (group) <= core->tasks.tasks.capacity, "S12",
                    "a group holds more than there may be");
     }
 }
@@ -261,7 +262,7 @@ s_goes_on (sim_t *self, uint32_t peer, const sim_attempt_t *held)
         }
     }
     bool awaited = roster_find (&core->roster, self->peers [peer].worker.id) != 0;
-    sim_check (self, awaited || held->fence == task->fence || held->fence < self->life,
+    sim_audit (self, awaited || held->fence == task->fence || held->fence < self->life,
                "L2", "worker %u has task %lu and is not awaited", peer, held->id);
     return awaited || held->fence == task->fence;
 }

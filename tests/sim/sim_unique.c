@@ -96,8 +96,8 @@ s_judge_shared (sim_t *self, const sim_truth_t *truth)
         const sim_truth_t *other = &self->truths [index];
         if (other == truth || !s_same (other, truth) || !s_open (self, other))
             continue;
-        sim_check (self, truth->follows == other->id || other->follows == truth->id, "S20",
-                   "tasks %lu and %lu have one key", truth->id, other->id);
+        sim_promise (self, truth->follows == other->id || other->follows == truth->id,
+                     "S20", "tasks %lu and %lu have one key", truth->id, other->id);
     }
 }
 
@@ -145,7 +145,7 @@ s_judge_kept (sim_t *self, const sim_truth_t *truth)
             continue;
         if (!other->told && !sim_task (self, other->id))
             continue;  //  A crash may have undone its push
-        sim_check (
+        sim_promise (
             self, self->broker.now >= other->last_at + (int64_t) other->terms.unique_for,
             "S20", "task %lu has the key that is kept for task %lu", truth->id, other->id);
     }
@@ -171,9 +171,9 @@ sim_unique_taken (sim_t *self, sim_truth_t *truth)
     sim_truth_t *holder = s_before.holder;
     if (!truth->terms.unique)
         return;
-    sim_check (self, !truth->found_told, "S3",
-               "a push was answered with task %lu and is task %lu now", truth->found,
-               truth->id);
+    sim_promise (self, !truth->found_told, "S3",
+                 "a push was answered with task %lu and is task %lu now", truth->found,
+                 truth->id);
     const sim_truth_t *ahead = s_to_follow (truth);
     truth->follows = ahead ? ahead->id : 0;
     s_judge_shared (self, truth);
@@ -182,15 +182,15 @@ sim_unique_taken (sim_t *self, sim_truth_t *truth)
         return;
     }
     if (ahead) {
-        sim_check (self, s_open (self, ahead), "S20", "task %lu has ended task %lu",
-                   truth->id, ahead->id);
+        sim_promise (self, s_open (self, ahead), "S20", "task %lu has ended task %lu",
+                     truth->id, ahead->id);
         sim_seen (self, ahead == holder ? RARE_UNIQUE_FOLLOWS : RARE_UNIQUE_FOLLOWS_ANEW);
     }
     if (ahead == holder)
         return;
     uint8_t then = truth->terms.unique_then;
-    sim_check (self, (then == TERMS_REPLACE || then == TERMS_FOLLOW) && !s_before.begun,
-               "S20", "task %lu takes the place of task %lu", truth->id, holder->id);
+    sim_promise (self, (then == TERMS_REPLACE || then == TERMS_FOLLOW) && !s_before.begun,
+                 "S20", "task %lu takes the place of task %lu", truth->id, holder->id);
     holder->replaced = true;
     sim_seen (self, RARE_UNIQUE_REPLACED);
 }
@@ -199,26 +199,26 @@ void
 sim_unique_found (sim_t *self, const sim_message_t *message, const reply_t *reply)
 {
     sim_truth_t *truth = &self->truths [message->items [0].body.of];
-    sim_check (self, reply->count == 1 && truth->terms.unique, "S20",
-               "a push without a key is answered with task %lu", reply->id);
-    sim_check (self, truth->terms.unique_then != TERMS_FOLLOW, "S20",
-               "a push that follows is dropped in favour of task %lu", reply->id);
-    sim_check (self, !truth->found_told || truth->found == reply->id, "S3",
-               "a push was answered with task %lu, then %lu", truth->found, reply->id);
-    sim_check (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
-               truth->id, reply->id);
+    sim_promise (self, reply->count == 1 && truth->terms.unique, "S20",
+                 "a push without a key is answered with task %lu", reply->id);
+    sim_promise (self, truth->terms.unique_then != TERMS_FOLLOW, "S20",
+                 "a push that follows is dropped in favour of task %lu", reply->id);
+    sim_promise (self, !truth->found_told || truth->found == reply->id, "S3",
+                 "a push was answered with task %lu, then %lu", truth->found, reply->id);
+    sim_promise (self, !truth->accepted, "S3", "task %lu was accepted and is task %lu",
+                 truth->id, reply->id);
     if (truth->found == reply->id)
         return;  //  The push may be a repeated one
     truth->found = reply->id;
     const sim_truth_t *holder = s_before.holder;
     const sim_truth_t *other = sim_truth_of (self, reply->id);
-    sim_check (self, other && s_same (other, truth), "S20",
-               "a push is answered with task %lu, which has another key", reply->id);
-    sim_check (self, !holder || holder == other, "S20",
-               "a push is answered with task %lu, and task %lu has the key", reply->id,
-               holder->id);
-    sim_check (self, holder || (other->terms.unique_for && !other->replaced), "S20",
-               "a push is answered with task %lu, which keeps no key", reply->id);
+    sim_promise (self, other && s_same (other, truth), "S20",
+                 "a push is answered with task %lu, which has another key", reply->id);
+    sim_promise (self, !holder || holder == other, "S20",
+                 "a push is answered with task %lu, and task %lu has the key", reply->id,
+                 holder->id);
+    sim_promise (self, holder || (other->terms.unique_for && !other->replaced), "S20",
+                 "a push is answered with task %lu, which keeps no key", reply->id);
     sim_seen (self, holder ? RARE_UNIQUE_FOUND : RARE_UNIQUE_KEPT);
 }
 
@@ -240,11 +240,11 @@ sim_unique_refused (sim_t *self, const sim_message_t *message, const reply_t *re
     bool barred = message->terms.unique_then == TERMS_FOLLOW && first
                   && (first->terms.unique_for || s_is_hidden (self, first)
                       || s_is_hidden (self, holder));
-    sim_check (self, (message->terms.unique_then == TERMS_REFUSE || barred) && other, "S20",
-               "a push is refused because of task %lu", reply->id);
-    sim_check (self, !holder || holder == other, "S20",
-               "a push is refused because of task %lu, and task %lu has the key", reply->id,
-               holder->id);
+    sim_promise (self, (message->terms.unique_then == TERMS_REFUSE || barred) && other,
+                 "S20", "a push is refused because of task %lu", reply->id);
+    sim_promise (self, !holder || holder == other, "S20",
+                 "a push is refused because of task %lu, and task %lu has the key",
+                 reply->id, holder->id);
     sim_seen (self, RARE_UNIQUE_REFUSED);
 }
 
@@ -253,8 +253,8 @@ sim_unique_list_taken (sim_t *self, const sim_message_t *message)
 {
     if (!message->terms.unique_step)
         return;
-    sim_check (self, !s_before.holder, "S20", "a list has taken the key of task %lu",
-               s_before.holder->id);
+    sim_promise (self, !s_before.holder, "S20", "a list has taken the key of task %lu",
+                 s_before.holder->id);
     for (uint32_t index = 1; index < message->item_count; index++) {
         const sim_truth_t *truth = &self->truths [message->items [index].body.of];
         if (!truth->terms.unique)
@@ -271,7 +271,7 @@ sim_unique_list_held (sim_t *self, const sim_message_t *message, const reply_t *
     stint_reader_t reader = stint_reader_of (reply->fields);
     bool whole = stint_read_find (&reader, "holders")
                  && stint_read_array (&reader) == message->item_count;
-    sim_check (self, whole, "S20", "the answer to a list lacks elements");
+    sim_promise (self, whole, "S20", "the answer to a list lacks elements");
     for (uint32_t index = 0; whole && index < message->item_count; index++) {
         const sim_truth_t *truth = &self->truths [message->items [index].body.of];
         if (stint_read_type (&reader) == STINT_TYPE_NIL) {
@@ -280,18 +280,18 @@ sim_unique_list_held (sim_t *self, const sim_message_t *message, const reply_t *
         }
         uint64_t id = stint_read_number (&reader);
         const sim_truth_t *holder = truth->terms.unique ? s_holder (self, truth) : NULL;
-        sim_check (self, !holder || holder->id == id, "S20",
-                   "a list is answered with task %lu, and task %lu has the key", id,
-                   holder->id);
+        sim_promise (self, !holder || holder->id == id, "S20",
+                     "a list is answered with task %lu, and task %lu has the key", id,
+                     holder->id);
         if (!id)
             continue;
         const sim_truth_t *other = sim_truth_of (self, id);
-        sim_check (self,
-                   other && s_same (other, truth) && (holder || other->terms.unique_for)
-                       && truth->terms.unique_then == TERMS_FIRST,
-                   "S20", "an element of a list is dropped in favour of task %lu", id);
-        sim_check (self, reply->durable, "S3", "task %lu is named before it is durable",
-                   id);
+        sim_promise (self,
+                     other && s_same (other, truth) && (holder || other->terms.unique_for)
+                         && truth->terms.unique_then == TERMS_FIRST,
+                     "S20", "an element of a list is dropped in favour of task %lu", id);
+        sim_promise (self, reply->durable, "S3", "task %lu is named before it is durable",
+                     id);
         sim_seen (self, RARE_UNIQUE_LIST_HELD);
     }
 }
@@ -333,10 +333,10 @@ sim_unique_retried (sim_t *self, sim_truth_t *truth)
     if (!truth->terms.unique)
         return;
     const sim_truth_t *holder = s_holder (self, truth);
-    sim_check (self, !holder, "S20", "task %lu was retried, and task %lu has its key",
-               truth->id, holder->id);
-    sim_check (self, !s_is_outdated (self, truth), "S20",
-               "task %lu was retried after a later change", truth->id);
+    sim_promise (self, !holder, "S20", "task %lu was retried, and task %lu has its key",
+                 truth->id, holder->id);
+    sim_promise (self, !s_is_outdated (self, truth), "S20",
+                 "task %lu was retried after a later change", truth->id);
     s_judge_kept (self, truth);
     truth->replaced = false;
     truth->reopened = true;
@@ -357,8 +357,8 @@ sim_unique_left_out (sim_t *self, uint64_t task)
                  || (slot && core->reserved.keys.pool [slot].task != task);
     //  A selection skips a replaced task (PROTOCOL.md, "Selecting tasks")
     bool replaced = left->state == STINT_CANCELLED && s_replaced_by (self, left->result);
-    sim_check (self, taken || replaced || s_is_outdated (self, sim_truth_of (self, task)),
-               "S20", "task %lu was to be retried and is not, and its key is free", task);
+    sim_predict (self, taken || replaced || s_is_outdated (self, sim_truth_of (self, task)),
+                 "S20", "task %lu was to be retried and is not, and its key is free", task);
     sim_seen (self, RARE_UNIQUE_LEFT_OUT);
 }
 
@@ -409,15 +409,15 @@ sim_unique_told (sim_t *self, const reply_t *reply)
     uint64_t asked = reply->request << 8 >> 8;
     const sim_truth_t *first = sim_truth_of (self, asked);
     const sim_truth_t *told = sim_truth_of (self, reply->id);
-    sim_check (self, !first || !told || s_same (first, told), "S20",
-               "the wait for the key of task %lu ends with task %lu", asked, reply->id);
+    sim_promise (self, !first || !told || s_same (first, told), "S20",
+                 "the wait for the key of task %lu ends with task %lu", asked, reply->id);
     if (reply->id != asked)
         sim_seen (self, RARE_KEY_FOLLOWED);
     if (reply->state != STINT_CANCELLED)
         return;
     uint64_t successor = s_replaced_by (self, reply->place);
     const task_t *task = successor ? sim_task (self, successor) : NULL;
-    sim_check (
+    sim_promise (
         self,
         !task
             || sim_scope_hides (self, core_right (self->broker.core, reply->session), task),

@@ -50,9 +50,9 @@ s_look_at (sim_t *self, uint64_t number)
         (stint_bytes_t){block->data + JOURNAL_HEADER, block->size - JOURNAL_HEADER});
     record_any_t record;
     while (record_read (&record, &reader) == 1)
-        sim_check (self, record.head.kind <= OLD_NEWEST, "C4",
-                   "block %lu has a record %s, which a broker cannot read", number,
-                   record_name (record.head.kind));
+        sim_promise (self, record.head.kind <= OLD_NEWEST, "C4",
+                     "block %lu has a record %s, which a broker cannot read", number,
+                     record_name (record.head.kind));
 }
 
 //  Checks the new blocks, and upgrades the older broker when its time has come.
@@ -80,7 +80,7 @@ s_judge_follow (sim_t *self, const sim_message_t *message)
         || message->terms.unique_then != TERMS_FOLLOW)
         return;
     uint64_t id = self->truths [message->items [0].body.of].id;
-    sim_check (self, !id, "C4", "task %lu has a term that a broker cannot read", id);
+    sim_promise (self, !id, "C4", "task %lu has a term that a broker cannot read", id);
 }
 
 //  A program must not fail because of the older broker. A person is told why a request is
@@ -97,10 +97,10 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
     bool refused = reply->command == STP_ERROR || reply->command == STP_FULL;
     bool too_old = refused && strstr (reply->text, "too old");
     bool program = message->setting != SIM_GIVE && message->setting != SIM_SEND;
-    sim_check (self, too_old == s_old, "C4", "a step of task %lu is answered with %s",
-               message->id, stint_wire_name ((stp_command_t) reply->command));
-    sim_check (self, !too_old || program == (reply->command == STP_FULL), "C4",
-               "task %lu does not wait for the upgrade", message->id);
+    sim_promise (self, too_old == s_old, "C4", "a step of task %lu is answered with %s",
+                 message->id, stint_wire_name ((stp_command_t) reply->command));
+    sim_promise (self, !too_old || program == (reply->command == STP_FULL), "C4",
+                 "task %lu does not wait for the upgrade", message->id);
     if (too_old)
         sim_seen (self, RARE_STEP_TOO_NEW);
 }

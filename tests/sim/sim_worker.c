@@ -93,8 +93,8 @@ s_hear_task (sim_t *self, uint32_t peer, const sim_said_t *said)
 {
     sim_peer_t *me = &self->peers [peer];
     sim_worker_t *worker = &me->worker;
-    sim_check (self, said->reply.fence != worker->revoked, "S21",
-               "task %lu arrives after its REVOKE", said->reply.id);
+    sim_promise (self, said->reply.fence != worker->revoked, "S21",
+                 "task %lu arrives after its REVOKE", said->reply.id);
     if (sim_schedule_done (self, peer, said))
         return;
     if (worker->held_count == SIM_HELD) {

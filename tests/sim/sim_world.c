@@ -27,15 +27,25 @@
 #define END_US 400000000  //  Longest time from the last fault to the end
 #define BLOCK_REST 16384  //  Most bytes of a block besides payloads and results
 
-_Noreturn void
-sim_break (sim_t *self, const char *promise, const char *format, ...)
+void
+sim_fail (sim_t *self, sim_kind_t kind, const char *rule, const char *text)
 {
+    self->failure.kind = kind;
+    snprintf (self->failure.rule, sizeof self->failure.rule, "%s", rule);
+    snprintf (self->failure.text, sizeof self->failure.text, "%s", text);
+    self->counts.failed [kind]++;
+    self->counts.broken [sim_damage (rule)]++;
+}
+
+_Noreturn void
+sim_break (sim_t *self, sim_kind_t kind, const char *rule, const char *format, ...)
+{
+    char text [sizeof self->failure.text];
     va_list arguments;
     va_start (arguments, format);
-    vsnprintf (self->fault, sizeof self->fault, format, arguments);
+    vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    self->promise = promise;
-    self->counts.broken [sim_damage (promise)]++;
+    sim_fail (self, kind, rule, text);
     longjmp (self->out, 1);
 }
 
@@ -317,10 +327,8 @@ s_begin (sim_t *self, const sim_plan_t *plan)
     self->disk.atomic = plan->atomic;
     sim_said_t *waits = self->broker.waits;
     sim_said_t *ready = self->broker.ready;
-    //  A world that broke a promise left its core, which is whole unless the core itself
-    //  failed
-    bool failed = self->promise && strchr ("ahs", *self->promise);
-    if (failed)
+    //  A failed world has left its core, which is intact unless the code has crashed
+    if (self->failure.kind == SIM_CRASHED)
         self->broker.core = NULL;
     core_destroy (&self->broker.core);
     self->broker.effects.count = 0;
@@ -354,7 +362,7 @@ s_check_blocks (sim_t *self)
     size_t block = self->plan.limits.block ? self->plan.limits.block : JOURNAL_BLOCK;
     size_t whole = JOURNAL_WHOLE * block, recap = self->disk.largest_recap;
     size_t most = (whole > recap ? whole : recap) + self->plan.body_max + BLOCK_REST;
-    sim_check (self, self->disk.largest <= most, "S12",
+    sim_audit (self, self->disk.largest <= most, "S12",
                "a block has %zu bytes, more than %zu", self->disk.largest, most);
 }
 
@@ -365,7 +373,7 @@ s_step (sim_t *self)
 {
     uint32_t timer = self->tree [1];
     int64_t at = self->at [timer];
-    sim_check (self, at != CORE_NEVER, "L1", "nothing will ever happen again");
+    sim_promise (self, at != CORE_NEVER, "L1", "nothing will ever happen again");
     if (at > self->now)
         self->now = at;
     self->hash = stint_index_mix (self->hash ^ (uint64_t) self->now << 8 ^ timer);
@@ -411,13 +419,13 @@ s_compare (sim_t *self)
     core_t *copy = core_new (&self->plan.limits, 1);
     for (uint64_t number = disk->trimmed + 1; number <= disk->durable; number++) {
         const char *fault = core_replay (copy, number, sim_disk_read (disk, number));
-        sim_check (self, !fault, "S14", "block %lu is refused: %s", number, fault);
+        sim_audit (self, !fault, "S14", "block %lu is refused: %s", number, fault);
     }
     uint64_t digest = core_digest (copy);
     core_destroy (&copy);
     //  Until its first write, only the broker knows which task numbers it skips
     //  (PROTOCOL.md, "One result for each task")
-    sim_check (self, !broker->wrote || digest == core_digest (broker->core), "S14",
+    sim_audit (self, !broker->wrote || digest == core_digest (broker->core), "S14",
                "the journal does not tell what the broker knows");
     sim_truth_audit (self);
 }
@@ -433,8 +441,8 @@ s_end (sim_t *self)
         while (self->now < look)
             s_step (self);
         left = sim_truth_left (self);
-        sim_check (self, !left || self->now < until, "L1", "after %d s %s",
-                   END_US / 1000000, left);
+        sim_promise (self, !left || self->now < until, "L1", "after %d s %s",
+                     END_US / 1000000, left);
     }
     s_compare (self);
     if (self->plan.seed % 4 == 0) {
@@ -449,7 +457,7 @@ bool
 sim_live (sim_t *self, const sim_plan_t *plan)
 {
     s_begin (self, plan);
-    self->promise = NULL;
+    self->failure = (sim_failure_t){0};
     if (setjmp (self->out) == 0) {
         bool floods = plan->seed % SIM_FLOOD_SEEDS == SIM_FLOOD_REST;
         bool fills = plan->seed % SIM_FILL_SEEDS == SIM_FILL_REST;
@@ -492,5 +500,5 @@ sim_live (sim_t *self, const sim_plan_t *plan)
     }
     self->counts.worlds++;
     self->counts.moved_ms += (uint64_t) (self->now / 1000);
-    return !self->promise;
+    return !*self->failure.rule;
 }
