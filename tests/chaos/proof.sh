@@ -11,8 +11,8 @@
 #
 #  Runs the simulator, planted bugs, replays of the journal, kills under load and with
 #  locks or steps, faults of a cluster, of its network and of its disks, the other faults of
-#  e2e_chaos.sh, the soak test, the comparison with beanstalkd, and the fuzz targets. The
-#  output of each part is written to .build/proof/PART.log, and the table to
+#  e2e_chaos.sh, the soak test, floods, the comparison with beanstalkd, and the fuzz targets.
+#  The output of each part is written to .build/proof/PART.log, and the table to
 #  .build/proof/table.md. Exits with 1 and without a table if a part has failed.
 
 set -uo pipefail
@@ -170,6 +170,8 @@ break_processes ()
     part crash env TASKS=$((kills * 10000)) BROKER_KILLS=$kills WORKER_KILLS=$((kills * 5)) bash tests/e2e/e2e_crash.sh
     part locks env KILLS=$((kills * 5)) bash tests/e2e/e2e_lock_kill.sh
     part steps env KILLS=$((total / 18 + 5)) bash tests/e2e/e2e_steps_kill.sh
+    part programs env PROGRAMS=2 bash tests/e2e/e2e_steps_programs.sh
+    part floods env FULL=yes bash tests/e2e/e2e_budget.sh
     part demo bash examples/demo.sh
     part released env FULL=yes bash tests/e2e/e2e_released.sh
     part libraries bash tests/suites/suites.sh

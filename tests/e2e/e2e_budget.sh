@@ -2,7 +2,8 @@
 #  Floods a broker that has little memory, alone and as three, until it refuses.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#    LIMIT    memory of each broker, in MiB                   (64)
+#    FULL     yes: larger floods
+#    LIMIT    memory of each broker, in MiB                   (40; with FULL 64)
 #    KINDS    what to flood with: see memory_flood.py         (all)
 #    ONLY     alone, cluster, data, burst or too_large        (all)
 #
@@ -20,7 +21,8 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/cluster_scene.sh
 export STINT_KEYS=$home/keys
 broker_options=(--heartbeat 1s --liveness 100)
-limit=${LIMIT:-64}
+limit=${LIMIT:-40} burst=250000 stored=200000
+[ "${FULL:-}" != yes ] || limit=${LIMIT:-64} burst=500000 stored=300000
 kinds=${KINDS:-plain unique order key delayed waiting steps remembered}
 cgroups=()
 
@@ -165,7 +167,7 @@ flood_burst ()
     start_broker --store "$home/burst"
     memory "$broker" RssAnon
     idle=$found kind=unique
-    flood $kind 500000 || fail 'the burst has failed'
+    flood $kind $burst || fail 'the burst has failed'
     memory "$broker" RssAnon
     drain
     await 'the memory of the burst comes back' has_shrunk $((idle + (found - idle) / 5))
@@ -177,14 +179,14 @@ flood_too_large ()
     local needed
     broker_wrapper=()
     start_broker --store "$home/large"
-    flood key 300000 || fail 'the flood has failed'
+    flood key $stored || fail 'the flood has failed'
     murder "$broker"
     STINT_LIMITS_MEMORY_BUDGET=32M says 'budget is 32M, and this store needs up to' \
         timeout "$TEST_TIMEOUT" stint-broker --store "$home/large" --listen "$STINT_BROKER"
     needed=$(sed -n 's/.*needs up to \([0-9]*\)M.*/\1/p' "$home/said")
     [[ $code = 78 && $needed -lt 256 ]] || fail "the store is not refused: $(cat "$home/said")"
     STINT_LIMITS_MEMORY_BUDGET=${needed}M start_broker --store "$home/large"
-    [ "$(status tasks) $(status budget_level)" = '300000 0' ] || fail "${needed}M is too little"
+    [ "$(status tasks) $(status budget_level)" = "$stored 0" ] || fail "${needed}M is too little"
     murder "$broker"
 }
 

@@ -3,7 +3,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs               (.build/release)
-#    PROGRAMS     number of generated programs            (2)
+#    PROGRAMS     number of generated programs            (1)
 #    ONLY         pattern: threads, asyncio, node, shell  (all)
 #    NODE         program that runs JavaScript            (node)
 #    VARIANT      uvloop or anyio, for asyncio; or blind: each private access fails   (none)
@@ -27,4 +27,4 @@ begin_watched asyncio "$PYTHON" "$programs/handlers.py" asyncio
 echo "import { serve } from '$root/client/node/stint.mjs';
       await serve('node', new URL('file://$programs/handler.mjs'), { slots: 4 });" > worker.mjs
 begin_watched node "${NODE:-node}" worker.mjs
-"$PYTHON" "$programs/judge.py" "$seed" "${PROGRAMS:-2}" || fail 'a program had impossible effects'
+"$PYTHON" "$programs/judge.py" "$seed" "${PROGRAMS:-1}" || fail 'a program had impossible effects'

@@ -3,8 +3,7 @@
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    ONLY    regular expression that selects cells, such as 'xfs alone.*wal'
-#    FULL    yes: try each cell on each file system. Otherwise the slow cells, which have a
-#            cluster or a running broker, use the file systems in turn
+#    FULL    yes: try each cell on each file system. Otherwise the cells use them in turn
 #
 #  Tier: system
 #  Needs: root mounts cluster mount e2fsprogs xfsprogs btrfs-progs

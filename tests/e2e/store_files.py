@@ -359,7 +359,7 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         for index, (test, *cell) in enumerate(matrix()):
             turn = (index + index // len(directories)) % len(directories)
-            everywhere = os.environ.get("FULL") == "yes" or test is alone_at_rest
+            everywhere = os.environ.get("FULL") == "yes"
             for directory in directories if everywhere else [directories[turn]]:
                 name = " ".join([directory.name, test.__name__, *cell])
                 if re.search(os.environ.get("ONLY", ""), name):

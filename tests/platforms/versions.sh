@@ -37,7 +37,7 @@ run_programs ()
     local variant
     for variant in "${@:2}"; do
         echo "programs with steps, $variant:"
-        if ONLY=$1 VARIANT=$variant bash tests/e2e/e2e_steps_programs.sh; then
+        if PROGRAMS=2 ONLY=$1 VARIANT=$variant bash tests/e2e/e2e_steps_programs.sh; then
             passed=$((passed + 1))
         else
             failed=$((failed + 1))
