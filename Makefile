@@ -102,7 +102,9 @@ COMPILE = -std=c11 -pipe -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) 
 LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-needed \
        -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack $(CFLAGS) $(LDFLAGS)
 
-#  The unit tests take longer to optimize than to run.
+#  The unit tests take longer to optimize than to run. The simulator and the fixtures run as fast
+#  with -O1 as with -O2, and compile in four fifths of the time.
+$(foreach folder,sim support fuzz,$(B)/tests/$(folder)/%.o): MODE_release += -O1
 $(B)/tests/unit/%.o: MODE_release := -O0 -g1
 $(B)/tests/unit/%.o: MODE_asan += -O0
 
