@@ -1,27 +1,21 @@
 #!/bin/bash
-#  Plants each bug of mutants.table, and expects the simulator to detect it.
+#  Plants each bug of mutants.table, and expects the simulator to detect it at the seed of its row.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/sim/mutants.sh BUILD [NAME | --common | --none]   run by make mutants
+#  usage: tests/sim/mutants.sh BUILD [NAME...]           make mutants: runs each bug at its seed
+#         tests/sim/mutants.sh BUILD --renew [NAME...]   make seeds: also replaces decayed seeds
+#         tests/sim/mutants.sh BUILD --none              make planted: only checks the rows
 #
-#  For each bug, a changed copy of its source file is compiled, and linked with the
-#  unchanged objects into a simulator in .build/mutants/NAME. This simulator tries up to
-#  SEEDS seeds (5000). The environment must contain OBJECTS (of the simulator), and the
-#  compiler options CC, COMPILE, LINK and LIBS. The script fails if a bug is not detected, or
-#  if the table quotes a line that does not occur exactly once in its source file. Each
-#  processor tries one bug at a time.
+#  For each bug, a changed copy of its source file is compiled and linked into a simulator,
+#  which stays in .build/mutants/NAME.sim if the bug is not caught. The environment must contain
+#  OBJECTS (of the simulator), and the compiler options CC, COMPILE, LINK and LIBS. JOBS bugs
+#  are tried at a time (one for each processor). MUTANTS_TABLE and MUTANTS_FOLDER replace the
+#  table and .build/mutants.
 #
-#  The search begins with the seed in mutants.seeds, which has shown the bug before, or else
-#  with 1. A change of the broker or the simulator can outdate these seeds, which only costs
-#  time. To renew them after make test-mutants, copy .build/mutants/seeds over that file.
-#
-#  A bug that the simulator finds only once in hundreds or thousands of seeds is marked
-#  "(rare: SEED)" in the table. Its search begins with this seed, which has shown the bug, and has
-#  ten times as many seeds in case the simulation has changed. After RARE_SECONDS, that search begins
-#  no further seed; a bug that it has not reached is counted separately.
-#
-#  --common: tries all bugs that are not rare.
-#  --none: only checks the quoted lines, as part of make check.
+#  A change of the broker or the simulator can turn a seed into another world, which no longer
+#  shows its bug. --renew then tries the seeds that make test runs anyway, and SEEDS further ones
+#  (50000) from FIRST_SEED (1). It writes a seed into the row if it catches the bug repeatedly
+#  and passes on the true code.
 #
 #  The last line of the output has the number of bugs that lost a task, recorded a result
 #  twice or caused other damage, which proves that the simulator counts these faults.
@@ -29,146 +23,150 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
-build=$1 objects=$OBJECTS only=${2:-}
-table=tests/sim/mutants.table
-place=.build/mutants
+build=$1 mode=''
+shift
+case ${1:-} in --renew | --none) mode=$1; shift ;; esac
+table=${MUTANTS_TABLE:-tests/sim/mutants.table}
+folder=${MUTANTS_FOLDER:-.build/mutants}
 started=$SECONDS
-declare -A known=()  # seeds that have shown the bugs, by their names
-while read -r name seed; do known[$name]=$seed; done < tests/sim/mutants.seeds
 
-#  Writes a copy of a file with the bug: plant NAME FILE COPY
-plant ()
+#  Builds the simulator with one bug: build_mutant NAME
+#  The linker takes the first definition of each symbol, so the changed file hides its original
+#  in all.o. One world runs too briefly to repay optimization. ccache needs -MD.
+#  shellcheck disable=SC2086
+build_mutant ()
 {
-    awk -v name="$1" '
-        function bare (line) { gsub (/^[ \t]+|[ \t]+$/, "", line); return line }
-        FNR == NR {
-            if (/^#/ || /^$/) mine = 0
-            else if (/^-/) { if (mine) old [++olds] = bare(substr ($0, 2)) }
-            else if (/^[+]/) { if (mine) new [++news] = substr ($0, 3) }
-            else mine = $1 == name
-            next
-        }
-        { line [FNR] = $0; lines = FNR }
+    local stem=$folder/$1
+    $CC $COMPILE -O0 -g0 -w -MD -c -o "$stem.o" "$stem.c" &&
+        $CC $LINK -s -pie -Wl,-z,muldefs -o "$stem.sim" "$stem.o" "$folder/all.o" $LIBS
+}
+
+#  Runs one world in a new process, so that no earlier world affects it: simulate PROGRAM SEED
+simulate ()
+{
+    "$1" --mutant --processes 1 --seed "$2" --seeds 1
+}
+
+#  Succeeds if a seed shows a bug, and sets damage, check and kind: catches NAME SEED
+catches ()
+{
+    local said
+    [ "$2" -ne 0 ] || return
+    said=$(simulate "$folder/$1.sim" "$2" 2> "$folder/$1.log")
+    [ $? -eq 1 ] && [[ $said == [0-9]* ]] || return
+    read -r _ damage check kind _ <<< "$said"
+    case $kind in promise | audit | prediction | crash) ;; *) kind='' ;; esac
+}
+
+#  Like catches, but refuses a seed whose result depends on addresses or on uninitialized
+#  memory, which glibc fills with MALLOC_PERTURB_: catches_always NAME SEED
+catches_always ()
+{
+    local byte
+    for byte in 0 85 255 0; do
+        MALLOC_PERTURB_=$byte catches "$1" "$2" || return
+        [ "$check" != hang ] || break  # each repetition would take the time limit of a world
+    done
+}
+
+#  Prints the seeds of a search: candidates OLD_SEED
+#  The remainder of a seed by 32 chooses most kinds of worlds, such as clusters and pools (see
+#  sim_live), so three of four further seeds have the remainder of the old one.
+candidates ()
+{
+    tests/sim/sim.sh --list | awk -v old="$1" -v any="${FIRST_SEED:-1}" -v count="${SEEDS:-50000}" '
+        function offer (seed) { if (!offered [seed]++) printf "%.0f\n", seed }
+        { offer($1) }
         END {
-            for (at = 1; at + olds - 1 <= lines; at++) {
-                for (i = 1; i <= olds && bare(line [at + i - 1]) == old [i]; i++) ;
-                if (i > olds) { found++; place = at }
-            }
-            if (found != 1) exit 3
-            for (at = 1; at <= lines; at++) {
-                if (at == place) for (i = 1; i <= news; i++) print new [i]
-                if (at < place || at >= place + olds) print line [at]
-            }
-        }' "$table" "$2" > "$3"
+            alike = any - any % 32 + old % 32
+            for (at = 0; at < count; at++)
+                offer(old && at % 4 ? alike += 32 : any++)
+        }'
 }
 
-compile ()
+#  Writes a seed into the table at once, so that an interrupted run keeps it: store NAME SEED
+store ()
 {
-    #  shellcheck disable=SC2086
-    $CC $COMPILE -O1 -g0 -w -c "$@"
+    flock "$folder" sed -i -E "s/^($1 +[^ ]+)( +[0-9]+)? /\1 $2 /" "$table"
 }
 
-#  Builds and runs a simulator with one bug: try NAME FILE PROMISE
+#  Prints the result of a bug that was just caught: report WORD NAME SEED PROMISE
+report ()
+{
+    printf '%-7s %-40s seed %-9s  %-9s  %-6s  %-10s  %s\n' "$1" "$2" "$3" "$damage" "$check" "$kind" "$4"
+    rm -f "$folder/$2".{c,d,o,log,sim}
+}
+
+#  Keeps the seed of a bug or searches for a new one, and prints the result: renew NAME SEED PROMISE
+renew ()
+{
+    local name=$1 old=$2 promise=$3 seed
+    catches_always "$name" "$old" && { report caught "$@"; return; }
+    echo "search  $name" >&2
+    for seed in $(candidates "$old"); do
+        catches_always "$name" "$seed" || continue
+        if simulate "$build/sim" "$seed" > /dev/null; then
+            store "$name" "$seed" && report renewed "$name" "$seed" "$promise"
+        else
+            echo "WRONG   $name: seed $seed fails without the bug, too; see $build/sim --seed $seed"
+        fi
+        return
+    done
+    echo "ALIVE   $name: no seed catches it; search further with SEEDS=n or FIRST_SEED=n, or add a check"
+}
+
+#  Prints the result of one bug: try NAME SEED PROMISE
 try ()
 {
-    local name=$1 file=$2 promise=$3 dir=$place/$1 seeds=${SEEDS:-5000} said status
-    local limit='' first=${known[$1]:-1} include=()
-    if [[ $promise =~ ^\(rare:\ ([0-9]+)\) ]]; then
-        first=${BASH_REMATCH[1]} seeds=$((seeds * 10)) limit=${RARE_SECONDS:-}
-    fi
-    mkdir -p "$dir"
-    if ! plant "$name" "$file" "$dir/$(basename "$file")"; then
-        echo "WRONG   $name: its lines do not stand in $file exactly once" > "$dir/result"
-        return
-    fi
-    [[ $file != broker/core/* ]] || include=(-include "$place/precompiled.h")
-    #  shellcheck disable=SC2086
-    if ! compile "${include[@]}" \
-            -o "$dir/mutant.o" "$dir/$(basename "$file")" 2> "$dir/log" ||
-        ! $CC $LINK -s -pie -o "$dir/sim" "$dir/mutant.o" \
-            ${objects/"$build/${file%.c}.o"/} $LIBS 2>> "$dir/log"; then
-        echo "WRONG   $name does not compile, see $dir/log" > "$dir/result"
-        return
-    fi
-    local began=$SECONDS
-    said=$("$dir/sim" --mutant --processes 1 --seed "$first" --seeds "$seeds" ${limit:+--within "$limit"} 2> "$dir/log")
-    status=$?
-    if [ "$status" -eq 1 ] && [ -n "$said" ]; then
-        #  shellcheck disable=SC2086
-        set -- $said
-        printf 'caught  %-28s %5s seeds  %-9s  %-6s  %s\n' "$name" "$1" "$2" "$3" "$promise" \
-            > "$dir/result"
-        [[ $1 != [1-9]* ]] || first=$((first + $1 - 1))  # a crash gives no count, or 0
-        echo "$first" > "$dir/seed"
-        rm -f "$dir/sim" "$dir/mutant.o"
-    elif [ "$status" -eq 0 ] && [ -n "$limit" ] && [ $((SECONDS - began)) -ge "$limit" ]; then
-        echo "unseen  $name: not reached within $limit s" > "$dir/result"
+    local name=$1 seed=$2 damage check kind
+    if ! build_mutant "$name" 2> "$folder/$name.log"; then
+        echo "WRONG   $name: it does not compile; see $folder/$name.log"
+    elif [ "$mode" = --renew ]; then
+        renew "$@"
+    elif catches "$name" "$seed"; then
+        report caught "$@"
+    elif [ "$seed" -eq 0 ]; then
+        echo "ALIVE   $name: its row has no seed; run make seeds MUTANT=$name"
     else
-        echo "ALIVE   $name: $promise ($file, exit code $status)" > "$dir/result"
+        echo "ALIVE   $name: seed $seed no longer catches it; run make seeds MUTANT=$name"
     fi
 }
 
-#  Prints the entries of the table: NAME FILE PROMISE.
-entries ()
+#  Tries the bugs on standard input in parallel.
+try_all ()
 {
-    local all
-    all=$(grep -E '^[a-z]' "$table")
-    case $only in
-        --common) grep -vF ' (rare: ' <<< "$all" ;;
-        '' | --none) echo "$all" ;;
-        *) grep "^$only " <<< "$all" ;;
-    esac
+    local name seed promise free=${JOBS:-$(nproc)}
+    while read -r name seed promise; do
+        ((free-- > 0)) || wait -n
+        #  Background jobs ignore Ctrl-C unless they reset it.
+        { trap - INT; try "$name" "$seed" "$promise"; } &
+    done
+    wait
 }
 
-if [ "$only" != --none ]; then
-    mkdir -p $place
-    echo '#include "broker/core/state/state.h"' > $place/precompiled.h
-    compile -o $place/precompiled.h.gch $place/precompiled.h || exit
-fi
+#  Repeats the failures among the results, and prints the last line: summarize BUGS
+summarize ()
+{
+    awk -v bugs="$1" -v seconds=$((SECONDS - started)) '
+        /^(caught|renewed) / { caught++; count [$5]++; next }
+        bugs > 1
+        END {
+            printf "mutants: %s: %d of %d caught: ", caught == bugs ? "ok" : "FAILED", caught, bugs
+            printf "lost %d, doubled %d, silent corruption %d, broken otherwise %d; %d s\n",
+                count ["lost"], count ["doubled"], count ["corrupted"], count ["otherwise"], seconds
+            exit caught != bugs
+        }' "$folder/results.txt"
+}
 
-names=()
-wrong=0
-while read -r name file promise; do
-    if [ "$only" = --none ]; then
-        plant "$name" "$file" /dev/null && continue
-        echo "WRONG   $name: its lines do not stand in $file exactly once"
-        wrong=$((wrong + 1))
-        continue
-    fi
-    names+=("$name")
-    rm -f "$place/$name/result"
-    while [ "$(jobs -rp | wc -l)" -ge "$(nproc)" ]; do wait -n; done
-    { try "$name" "$file" "$promise"; cat "$place/$name/result"; } &
-done < <(entries)
-wait
-
-if [ "$only" = --none ]; then
-    [ "$wrong" -eq 0 ] && echo 'planted: ok'
+if [ "$mode" = --none ]; then
+    awk -f tests/sim/plant.awk "$table" > /dev/null && echo 'planted: ok'
     exit
 fi
 
-caught=0 unseen=0
-declare -A kinds=([lost]=0 [doubled]=0 [corrupted]=0 [otherwise]=0)
-for name in "${names[@]}"; do
-    [ -s "$place/$name/result" ] || echo "WRONG   $name has no result"
-    if read -r word _ _ _ kind _ 2> /dev/null < "$place/$name/result" && [ "$word" = caught ]; then
-        caught=$((caught + 1))
-        kinds[$kind]=$((kinds[$kind] + 1))
-        known[$name]=$(< "$place/$name/seed")
-    elif grep -qs '^unseen' "$place/$name/result"; then
-        unseen=$((unseen + 1))
-    fi
-done
-for name in "${!known[@]}"; do
-    [ "${known[$name]}" -eq 1 ] || ! grep -qP "^$name \S+ (?!\(rare)" "$table" || echo "$name ${known[$name]}"
-done | LC_ALL=C sort > "$place/seeds"
-text="$caught of ${#names[@]} caught"
-[ "$unseen" -eq 0 ] || text+=", $unseen rare ones not reached within $RARE_SECONDS s each"
-text+=": lost ${kinds[lost]}, doubled ${kinds[doubled]}, "
-text+="silent corruption ${kinds[corrupted]}, broken otherwise ${kinds[otherwise]}; "
-text+="$((SECONDS - started)) s"
-if [ $((caught + unseen)) -lt "${#names[@]}" ] || [ "$caught" -eq 0 ] || [ "$wrong" -gt 0 ]; then
-    echo "mutants: FAILED: $text"
-    exit 1
-fi
-echo "mutants: ok: $text"
+mkdir -p "$folder" || exit
+rows=$(awk -v only="$*" -v folder="$folder" -f tests/sim/plant.awk "$table") ||
+    { echo "mutants: FAILED: cannot plant the bugs of $table"; exit 1; }
+#  shellcheck disable=SC2086
+$CC -r -nostdlib -Wl,--strip-debug -o "$folder/all.o" $OBJECTS || exit
+try_all <<< "$rows" | tee "$folder/results.txt"
+summarize "$(wc -l <<< "$rows")"
