@@ -12,6 +12,7 @@
 #    make check          check format, warnings (gcc, clang), clang-tidy, cppcheck, source rules
 #    make sim            simulate clusters from random seeds; SEED=n, SIM_SECONDS=n
 #    make mutants        check that the simulator detects planted bugs; MUTANT=name
+#    make seeds          renew the seeds that no longer catch their planted bugs; MUTANT=name
 #    make proof          run all tests that try to lose a task, for an hour or SECONDS=n
 #    make release-check  run all checks of a release that have not passed on this commit, as root
 #    make demo           count words while workers and the broker are killed
@@ -418,6 +419,9 @@ PLANT = CC='$(CACHED) $(CC)' COMPILE='$(COMPILE)' LINK='$(LINK)' LIBS='$(LIB_LIB
 mutants: $(B)/sim
 	@$(PLANT) tests/sim/mutants.sh $(B) $(MUTANT)
 
+seeds: $(B)/sim
+	@$(PLANT) tests/sim/mutants.sh $(B) --renew $(MUTANT)
+
 #  The lines of code that the planted bugs replace still exist.
 planted: | $(B)/raft
 	@$(PLANT) tests/sim/mutants.sh $(B) --none
@@ -644,5 +648,5 @@ help:
 .DELETE_ON_ERROR:
 .PHONY: all scenes watched packages $(TEST_GOALS) run-tiers test-fresh release-check sanitized check $(HOUSE) \
         tables calls format format-check lint warnings objects \
-        tidy cppcheck coverage sim mutants fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
+        tidy cppcheck coverage sim mutants seeds fuzz fuzzers fuzz-coverage tsan valgrind demo bench soak proof \
         compare install uninstall deb dist html clean help

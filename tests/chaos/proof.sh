@@ -157,7 +157,7 @@ simulate ()
 {
     local each targets=(tests/fuzz/corpus/*/)
     part simulator "$bin/sim" --seed "$SEED" --seconds $((total * 25 / 100))
-    part mutants env RARE_SECONDS=$((total / 90 + 1)) make --no-print-directory mutants
+    part mutants make --no-print-directory mutants
     part replay env TEST_TIMEOUT="$((total + TEST_TIMEOUT))" STORIES=$((total * 5)) "$bin/check" --filter 'replay/*'
 
     #  The fuzz targets run two at a time, and share the remaining time.

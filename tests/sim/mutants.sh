@@ -55,7 +55,6 @@ catches ()
     said=$(simulate "$folder/$1.sim" "$2" 2> "$folder/$1.log")
     [ $? -eq 1 ] && [[ $said == [0-9]* ]] || return
     read -r _ damage check kind _ <<< "$said"
-    case $kind in promise | audit | prediction | crash) ;; *) kind='' ;; esac
 }
 
 #  Like catches, but refuses a seed whose result depends on addresses or on uninitialized

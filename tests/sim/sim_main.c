@@ -30,6 +30,7 @@
 
 #define PROCESSES_MAX 64
 #define WORLD_SECONDS 20       //  CPU time of a world, unless TEST_TIMEOUT is set
+#define MUTANT_SECONDS 5       //  The same with a planted bug, some of which loop forever
 #define RARE_EVENTS 100000000  //  After this many events, each rare one must have occurred
 
 typedef struct {
@@ -377,7 +378,9 @@ main (int argc, char **argv)
     stint_log_set_level (STINT_LOG_ERROR);
     s_options_t options = s_read_options (argc, argv);
     const char *limit = getenv ("TEST_TIMEOUT");
-    s_world_seconds = limit && !options.mutant ? strtol (limit, NULL, 10) : WORLD_SECONDS;
+    s_world_seconds = limit ? strtol (limit, NULL, 10) : WORLD_SECONDS;
+    if (options.mutant)
+        s_world_seconds = MUTANT_SECONDS;
     if (options.seeded && !options.amount)
         return s_tell_one (&options);
     if (!options.seeded)
