@@ -106,6 +106,16 @@ Test (launches, a_local_pool_tells_its_draining_worker_from_that_of_an_earlier_p
     cr_assert_str_eq (s_turn (2000, 1), "start 2");
 }
 
+Test (launches, a_local_worker_that_reconnects_still_counts_for_the_minimum)
+{
+    s_pool = launches_new (&(launches_settings_t){.min = 1, .max = 2, .slots = 1});
+    cr_assert_str_eq (s_turn (0, 0), "keep 1");
+    s_survey.places [0] = (survey_place_t){SURVEY_SERVING, .stays = true, .arrived = 7};
+    cr_assert_str_eq (s_turn (1000, 0), "");
+    s_survey.places [0].presence = SURVEY_ABSENT;
+    cr_assert_str_eq (s_turn (2000, 0), "");
+}
+
 Test (launches, a_launch_is_connected_then_draining_then_gone)
 {
     static const survey_presence_t seen [] = {SURVEY_SERVING, SURVEY_DRAINING,
