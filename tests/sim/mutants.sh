@@ -69,17 +69,19 @@ catches_always ()
 }
 
 #  Prints the seeds of a search: candidates OLD_SEED
-#  The remainder of a seed by 32 chooses most kinds of worlds, such as clusters and pools (see
-#  sim_live), so three of four further seeds have the remainder of the old one.
+#  A rare bug needs certain parameters, so half of the further seeds are variants of the old one
+#  (see sim_plan.h). A quarter has its remainder by 32, which chooses most kinds of worlds.
 candidates ()
 {
-    tests/sim/sim.sh --list | awk -v old="$1" -v any="${FIRST_SEED:-1}" -v count="${SEEDS:-50000}" '
-        function offer (seed) { if (!offered [seed]++) printf "%.0f\n", seed }
+    tests/sim/sim.sh --list | awk -v old="$1" -v any="${FIRST_SEED:-1}" -v count="${SEEDS:-50000}" \
+        -v step="$(sed -n 's/^#define SIM_VARIANT_STEP //p' tests/sim/sim_plan.h)" '
+        function offer (seed) { if (!offered [seed = sprintf ("%.0f", seed)]++) print seed }
         { offer($1) }
         END {
+            variant = old % step + (any - 1) % 1000000 * step
             alike = any - any % 32 + old % 32
             for (at = 0; at < count; at++)
-                offer(old && at % 4 ? alike += 32 : any++)
+                offer(!old || at % 4 == 0 ? any++ : at % 2 ? variant += step : (alike += 32))
         }'
 }
 

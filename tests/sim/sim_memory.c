@@ -22,7 +22,7 @@ static struct {
 void
 sim_memory_plan (sim_plan_t *plan)
 {
-    uint64_t chance = stint_index_mix (~plan->seed);
+    uint64_t chance = stint_index_mix (~(plan->seed % SIM_VARIANT_STEP));
     if (chance % 8 != 0)
         return;
     plan->limits.tables_max = 64000 + (chance >> 8) % 3 * 16000;

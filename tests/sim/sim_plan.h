@@ -45,6 +45,12 @@ typedef enum {
     SIM_RESTORE             //  Takes backups, and restores them
 } sim_nemesis_t;
 
+//  Seeds that differ by a multiple of this number are variants: they have the same
+//  parameters, but other events. Each number by whose remainder a seed chooses a feature
+//  should divide it. It is 2^13 * 3^2 * 5 * 7 * 13 * 41.
+
+#define SIM_VARIANT_STEP 1375395840
+
 //  The parameters of a simulation, all derived from its seed.
 
 typedef struct {

@@ -243,7 +243,7 @@ s_draw_scarce (sim_plan_t *plan, uint64_t *chance)
 void
 sim_draw (sim_plan_t *plan, uint64_t seed)
 {
-    uint64_t chance = stint_index_mix (seed);
+    uint64_t chance = stint_index_mix (seed % SIM_VARIANT_STEP);
     *plan = (sim_plan_t){.seed = seed};
     s_draw_limits (plan, &chance);
     s_draw_faults (plan, &chance);
