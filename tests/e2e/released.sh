@@ -2,11 +2,11 @@
 #  Creates a store with tasks in every state, with the programs of a released version.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: STINT_BIN=/where/its/programs/are tests/e2e/released.sh tests/released/0.1.0
+#  usage: STINT_BIN=/where/its/programs/are tests/e2e/released.sh tests/released/VERSION
 #
-#  Run this script once for each release. The unit test test_released then opens the store
-#  with the current sources. The first broker stops properly, and the second one is killed
-#  while tasks run.
+#  Run this script once for each release, and add the version to test_released.c and test_restore.c,
+#  which open the store and the backup with the current sources. The first broker stops properly,
+#  and the second one is killed while tasks run.
 
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -36,7 +36,7 @@ case $what in
     burnt) echo 'it was too hot' >&2; exit 1 ;;
     late) exit 75 ;;
     dough) sleep 600 ;;
-    *) echo "baked $what" ;;
+    *) echo "kneading $what" >&2; echo "baked $what" ;;
 esac
 END
 begin worker stint-worker bread --name baker --slots 4 --exec "sh $home/bake"
@@ -68,12 +68,16 @@ wait "$broker" || true
 start
 begin lock stint lock oven --count 2 --delay 1h -- sleep 600
 await 'the lock is held' stint lock show oven
-push bread late --attempts 3                                              # next: delayed retry
+push bread late --attempts 3                                              # 15: delayed retry
+await 'the task is deferred' says '"state":"delayed"' stint --json show 15
 push reports again                                                        # ready, no worker
 stint --json ls > ls.json
 stint -q backup backup
 kill -9 "$worker" "$broker"
 mkdir -p "$to"
-cp store/data.mdb store/stint.store ls.json backup "$to"
+cp store/stint.store ls.json backup "$to"
+for file in data.mdb stint.wal; do  # mostly zeros
+    [ ! -e "store/$file" ] || gzip -9n < "store/$file" > "$to/$file.gz"
+done
 chmod 644 "$to"/*
 ls -l "$to"

@@ -98,13 +98,29 @@ s_spoil (size_t size, size_t changed)
     return path;
 }
 
-Test (restore, a_backup_by_a_released_version_is_restored)
+static void
+s_check_released (const char *backup, uint64_t tasks)
 {
-    cr_assert_eq (s_try (BACKUP, false), 0, "%s", s_error);
-    cr_assert_eq (s_restore.tasks, TASKS);
+    cr_assert_eq (s_try (backup, false), 0, "%s", s_error);
+    cr_assert_eq (s_restore.tasks, tasks);
     cr_assert_str_eq (s_restore.aside, "");
     cr_assert (s_is_there ("data.mdb") && s_is_there ("stint.store"));
     cr_assert (!s_is_there ("restored"));
+}
+
+Test (restore, a_backup_by_release_0_1_0_is_restored)
+{
+    s_check_released (BACKUP, TASKS);
+}
+
+Test (restore, a_backup_by_release_0_2_0_is_restored)
+{
+    s_check_released ("tests/released/0.2.0/backup", 16);
+}
+
+Test (restore, a_backup_by_release_0_3_0_is_restored)
+{
+    s_check_released ("tests/released/0.3.0/backup", 16);
 }
 
 Test (restore, a_damaged_backup_changes_nothing)

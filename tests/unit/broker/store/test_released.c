@@ -6,32 +6,61 @@
 //  version. The simulated time starts at the end of the store, so that the test does not
 //  depend on the date.
 
-#include "tests/support/core_fixture.h"
+#include "client/shared/print/answer.h"
+#include "tests/support/rig_query.h"
 #include "tests/support/store_fixture.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 
-#define FOLDER "tests/released/0.1.0/"
+//  Defines a test for the store of each release. Its body gets the `version`.
+#define TEST_OF_EACH_RELEASE(name)                                                         \
+    static void s_##name (const char *version);                                            \
+    Test (released, name##_0_1_0)                                                          \
+    {                                                                                      \
+        s_##name ("0.1.0");                                                                \
+    }                                                                                      \
+    Test (released, name##_0_2_0)                                                          \
+    {                                                                                      \
+        s_##name ("0.2.0");                                                                \
+    }                                                                                      \
+    Test (released, name##_0_3_0)                                                          \
+    {                                                                                      \
+        s_##name ("0.3.0");                                                                \
+    }                                                                                      \
+    static void s_##name (const char *version)
 
 typedef struct {
     rig_t *rig;              //  Core that replays the store
     store_fixture_t *store;  //  Copy of the store
 } scene_t;
 
-static void
-s_copy (const char *from, const char *to)
+//  Copies the file NAME or NAME.gz of a release. Returns false if it has neither.
+
+static bool
+s_copy (const char *version, const char *name, store_fixture_t *store)
 {
     static uint8_t bytes [1 << 16];
-    FILE *in = fopen (from, "rb"), *out = fopen (to, "wb");
-    cr_assert (in && out, "%s or %s", from, to);
-    for (size_t size; (size = fread (bytes, 1, sizeof bytes, in)) > 0;)
+    char path [64];
+    gzFile in = NULL;
+    for (int packed = 0; packed < 2 && !in; packed++) {
+        snprintf (path, sizeof path, "tests/released/%s/%s%s", version, name,
+                  packed ? ".gz" : "");
+        in = gzopen (path, "rb");
+    }
+    if (!in)
+        return false;
+    FILE *out = fopen (store_fixture_file (store, name), "wb");
+    cr_assert (out, "%s", name);
+    for (size_t size; (size = gzfread (bytes, 1, sizeof bytes, in)) > 0;)
         cr_assert_eq (fwrite (bytes, 1, size, out), size);
-    cr_assert (feof (in) && ftell (out) > 0);
-    cr_assert_eq (fclose (in), 0);
+    cr_assert (gzeof (in) && ftell (out) > 0);
+    cr_assert_eq (gzclose (in), Z_OK);
     cr_assert_eq (fclose (out), 0);
+    return true;
 }
 
 static bool
@@ -42,11 +71,12 @@ s_import (uint64_t number, stint_bytes_t block, void *argument)
 }
 
 static scene_t
-s_open (void)
+s_open (const char *version)
 {
     scene_t self = {rig_new (NULL), store_fixture_new (&store_lmdb)};
-    s_copy (FOLDER "data.mdb", store_fixture_file (self.store, "data.mdb"));
-    s_copy (FOLDER "stint.store", store_fixture_file (self.store, "stint.store"));
+    cr_assert (s_copy (version, "data.mdb", self.store));
+    cr_assert (s_copy (version, "stint.store", self.store));
+    s_copy (version, "stint.wal", self.store);  //  The first release had no log
     store_fixture_open (self.store);
     int rc = store_lmdb.replay (self.store->store, s_import, self.rig, self.store->error,
                                 sizeof self.store->error);
@@ -105,10 +135,12 @@ s_check_task (const rig_t *rig, const char *line)
     cr_assert_eq (task->payload.size, s_number (line, "payload"), "%s", line);
 }
 
-Test (released, every_task_of_a_released_store_is_as_its_broker_left_it)
+TEST_OF_EACH_RELEASE (every_task_of_a_released_store_is_as_its_broker_left_it)
 {
-    scene_t self = s_open ();
-    FILE *file = fopen (FOLDER "ls.json", "r");
+    scene_t self = s_open (version);
+    char path [64];
+    snprintf (path, sizeof path, "tests/released/%s/ls.json", version);
+    FILE *file = fopen (path, "r");
     cr_assert (file);
     char line [1000];
     uint32_t count = 0;
@@ -138,9 +170,9 @@ s_check_result (const scene_t *self, uint32_t session, uint64_t id, const char *
     cr_assert_str_eq (said->body, expected);
 }
 
-Test (released, results_of_a_released_store_are_read)
+TEST_OF_EACH_RELEASE (results_of_a_released_store_are_read)
 {
-    scene_t self = s_open ();
+    scene_t self = s_open (version);
     uint32_t client = rig_open (self.rig);
     s_check_result (&self, client, 1, "baked rye\n");
     s_check_result (&self, client, 13, "baked three\n");
@@ -163,9 +195,9 @@ s_bake (rig_t *rig, uint32_t worker, char payloads [][16])
     }
 }
 
-Test (released, tasks_that_a_released_store_holds_go_on)
+TEST_OF_EACH_RELEASE (tasks_that_a_released_store_holds_go_on)
 {
-    scene_t self = s_open ();
+    scene_t self = s_open (version);
     rig_t *rig = self.rig;
     char payloads [17][16] = {""};
     for (int count = 0; count < 8; count++)  //  Until the broker gives up the lost worker
@@ -187,9 +219,9 @@ Test (released, tasks_that_a_released_store_holds_go_on)
     s_close (&self);
 }
 
-Test (released, batches_schedules_and_locks_of_a_released_store_are_there)
+TEST_OF_EACH_RELEASE (batches_schedules_and_locks_of_a_released_store_are_there)
 {
-    scene_t self = s_open ();
+    scene_t self = s_open (version);
     const core_t *core = self.rig->core;
     uint32_t bread = rig_task (self.rig, 1)->group;
     cr_assert (batches_find_name (&core->batches, bread, stint_bytes_of ("album")));
@@ -204,5 +236,26 @@ Test (released, batches_schedules_and_locks_of_a_released_store_are_there)
     cr_assert_arr_eq (lock->value, "alpha:80", 8);
     cr_assert_eq (core->locks.locks.pool [oven].holders.count, 1,
                   "its holder may come back");
+    s_close (&self);
+}
+
+Test (released, task_records_of_a_released_store_are_read)
+{
+    static const char *const payloads [] = {
+        [1] = "rye", [10] = "one", [11] = "two", [13] = "three"};
+    scene_t self = s_open ("0.3.0");
+    uint32_t client = rig_open (self.rig);
+    for (uint64_t id = 1; id < sizeof payloads / sizeof *payloads; id++) {
+        stint_bytes_t task = rig_query (self.rig, client, "task", "i", &id, NULL);
+        cr_assert_eq (answer_number (task, FIELD_RECORD), payloads [id] != NULL, "task %lu",
+                      id);
+        if (!payloads [id])
+            continue;
+        char log [32];
+        snprintf (log, sizeof log, "kneading %s\n", payloads [id]);
+        cr_expect (answer_is (task, FIELD_LOG, log), "task %lu", id);
+        cr_expect (answer_is (task, FIELD_TITLE, payloads [id]));
+        cr_expect (answer_is (answer_value (task, FIELD_RUN), FIELD_WORKER, "baker"));
+    }
     s_close (&self);
 }
