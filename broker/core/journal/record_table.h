@@ -23,7 +23,7 @@
     VERSION (52,     297,   16,     4,    24,      "")                                     \
     VERSION (53,     302,   16,     4,    25,      "")                                     \
     VERSION (54,     303,   16,     4,    25,      "")                                     \
-    VERSION (55,     304,   16,     4,    25,      "0.3.0")
+    VERSION (55,     304,   16,     4,    25,      "0b8252c4")
 // clang-format on
 
 //  Up to this version, an older broker skips the fields, options and settings that it does
