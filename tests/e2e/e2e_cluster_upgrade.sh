@@ -2,7 +2,7 @@
 #  Upgrades a cluster of a release, one broker at a time, while a map runs.
 #  SPDX-License-Identifier: MPL-2.0
 #
-#  usage: tests/e2e/e2e_cluster_upgrade.sh [RELEASE]        (1cd8bac2, and then the last one)
+#  usage: tests/e2e/e2e_cluster_upgrade.sh [RELEASE]        (each one from 1cd8bac2 on)
 #
 #  Tier: clients
 #  Needs: cluster history git
@@ -13,8 +13,10 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/cluster_scene.sh
 . tests/released/releases.sh
 if [ $# -eq 0 ]; then
-    bash tests/e2e/e2e_cluster_upgrade.sh 1cd8bac2 || exit
-    set -- "$last_release"
+    for release in $releases; do
+        is_before "$release" 1cd8bac2 || bash tests/e2e/e2e_cluster_upgrade.sh "$release" || exit
+    done
+    exit 0
 fi
 STINT_BROKER=$(places broker 1 2 3)
 release=$1

@@ -271,7 +271,8 @@ process.exit();"
     [[ $release = 3cea581 && ${FULL:-} != yes ]] || try_programs "$release"
     case $release in
     1cd8bac2) try_gateways "$release" Receipts Brokers Queues ;;
-    "$last_release") try_gateways "$release" Receipts ;;
+    3cea581 | 793f34e4) ;;
+    *) try_gateways "$release" Receipts ;;
     esac
 done
 echo "$scene: ok: the interface of the library${tried:+, and programs and stores of$tried}"

@@ -7,6 +7,8 @@
 #    TREE         has the pages and the packages    (this tree)
 #    TRANSCRIPT   a file that gets the exit status and standard output of each command, as lines
 #                 of JSON; the output is then not compared with the page
+#    TYPED        a file that gets a checksum of each session; a session whose checksum it had
+#                 at the start is left out
 #
 #  A console session is a sequence of example commands and their output: the console
 #  blocks under one heading of a Markdown file. Each command
@@ -52,7 +54,7 @@ unset STINT_KEYS  # keys that outlast a session would make later brokers open th
 export HOME=$home/you XDG_RUNTIME_DIR=$home/run STINT_WEB_LISTEN=127.0.0.1:$port
 export STINT_BROKER_LIVENESS=100 SAID=$home/said PATH=$HOME/bin:$PATH
 export PYTHONPATH=$root/client/python:$msgspec PYTHONDONTWRITEBYTECODE=1
-limit=${TEST_TIMEOUT}s
+limit=${TEST_TIMEOUT}s typed_before=$(cat "${TYPED:-/dev/null}") twins=0
 
 #  Prints the sessions of a page. The first character of a line gives its kind: "#" starts a
 #  session at a line number, "<" is a hidden command, "?" a condition to wait for, and "|" a
@@ -121,7 +123,7 @@ transcribe ()
 {
     [[ $typed != *'&' || -z $right || $typed = stint-broker* ]] ||
         await "$place: $typed prints" grep -q . "$home/said"
-    same < "$home/said" | jq -Rsc --arg place "$place" --arg command "$typed" \
+    same < "$home/said" | jq -Rsc --arg place "${root##*/}:$place" --arg command "$typed" \
         --argjson status "$exit_status" '{$place, $command, $status, output: .}' >> "$TRANSCRIPT"
 }
 
@@ -231,6 +233,21 @@ end_session ()
     cd "$root" || exit
 }
 
+#  Succeeds if an earlier run has typed the session in the array `lines`, with the same files.
+#  A session that can read other files of its tree is never a twin.
+is_twin ()
+{
+    local line sum
+    [[ -n ${TYPED:-} && $page != examples/README.md && ! ${lines[*]} =~ \$\{?root ]] || return 1
+    sum=$(for line in "$page" "${lines[@]}"; do
+        [[ ! $line =~ ^\<save_lines\ .*\"\ ([0-9,]+)\ (.*) ]] ||
+            line="${BASH_REMATCH[2]}: $(sed -n "${BASH_REMATCH[1]}p" "$page")"
+        echo "$line"
+    done | sha256sum)
+    echo "$sum" >> "$TYPED"
+    [[ $typed_before = *"$sum"* ]]
+}
+
 #  Runs the console session in the array `lines`. After a failure, reports the file and
 #  line of this session.
 run_session ()
@@ -242,6 +259,7 @@ run_session ()
         wrong=$((wrong + 1))
         return
     fi
+    ! is_twin || { twins=$((twins + 1)); return; }
     for line in "${lines[@]}"; do [[ $line = '<save_lines '* ]] || break; done
     begin_session "${line#|$ }"
     for line in "${lines[@]}" '|$ '; do
@@ -334,6 +352,7 @@ if [[ " $pages " = *' common/docs/stint.md '* ]]; then
     end_session
     [ ! -e "$home/refused" ] || fail "an example is not understood: $(cat "$home/refused")"
 fi
-[ "$commands" -gt 0 ] || fail "no session in $pages"
+[ $((commands + twins)) -gt 0 ] || fail "no session in $pages"
 [ "$wrong" -eq 0 ] || fail "$wrong of $sessions sessions are not as they are shown"
+[ "$twins" -eq 0 ] || echo "twins left out: $twins"
 echo "$commands commands say what is shown, and ${#lines[@]} lines are understood"

@@ -1,19 +1,17 @@
-"""Prepares the tests in a copy of the last release for a run on the present code.
+"""Prepares the tests in a copy of a release for a run on the present code.
 
 usage: adapt.py FOLDER
 
-It removes the tests that left_out.table lists, and makes the others ignore wording. An import
-of a private name that is gone fails only the tests that use the name, and not their whole file.
+It makes the tests ignore wording. An import of a private name that is gone fails only the tests
+that use the name, and not their whole file.
 """
 #  SPDX-License-Identifier: MPL-2.0
-import json
 import re
 import shutil
 import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-REASONS = "private name", "wording", "corrected result"
 
 
 def replace(path, pattern, replacement):
@@ -21,32 +19,6 @@ def replace(path, pattern, replacement):
     text, count = re.subn(pattern, replacement, path.read_text(), flags=re.M)
     path.write_text(text)
     return count
-
-
-def rows():
-    """Yields the file and the test of each row of the table."""
-    for line in (HERE / "left_out.table").read_text().splitlines():
-        if row := re.fullmatch(rf"(\S+) \| (.+) \| (?:{'|'.join(REASONS)}): .+", line):
-            yield row.groups()
-        elif line and not line.startswith("#"):
-            sys.exit(f"left_out.table: not FILE | TEST | one of {REASONS}: EXPLANATION: {line}")
-
-
-def leave_out(path, test):
-    """Keeps a test from running. Returns false if the file has no such test."""
-    name = re.escape(test)
-    if test == "*":
-        path.unlink()
-        return True
-    if path.suffix == ".py":
-        return replace(path, rf"\bdef {name}\(", f"def left_out_{test}(")
-    if path.suffix == ".sh":
-        return replace(path, rf"^{name} \(\)", f"{test} () {{ :; }}; left_out ()")
-    if path.suffix == ".md":
-        block = rf"^```console\n(?:(?!```).*\n)*?.*{name}"
-        return replace(path, block, r"<!-- not typed: left out -->\n\g<0>")
-    #  Node computes some names, so any_wording.mjs omits the test when it is declared
-    return replace(path, r"\A", lambda _: f"leftOut.add({json.dumps(test)}); ")
 
 
 def import_python_optionally(statement):
@@ -78,9 +50,6 @@ def adapt_node(path):
 
 
 def main(tree):
-    for file, test in rows():
-        if not (tree / file).exists() or not leave_out(tree / file, test):
-            sys.exit(f"left_out.table: the release has no test {test} in {file}")
     for folder in "python", "http", "sqs", "e2e":
         for path in list(tree.glob(f"tests/{folder}/*.py")):
             adapt_python(path)

@@ -1,4 +1,4 @@
-//  any_wording: node:test and node:assert for the tests of the last release
+//  any_wording: node:test and node:assert for the tests of releases
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  The assertions ignore wording, by the rule in any_wording.py.

@@ -1,4 +1,4 @@
-"""Makes the assertions of unittest ignore wording, for the tests of the last release.
+"""Makes the assertions of unittest ignore wording, for the tests of releases.
 
 Wording is the message of an expected exception or warning, and any phrase that a test searches
 for in a text. Equality, classes of exceptions and single words are compared as before, and so is

@@ -1,8 +1,9 @@
 #!/bin/bash
-#  Runs the last release's tests of the Node package on the present one.
+#  Runs the releases' tests of the Node package on the present one.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs             (.build/release)
+#    FULL         yes: also the tests that a newer version has word for word
 #
 #  Tier: clients
 #  Needs: history git nodejs npm node-typescript node-tweetnacl esbuild tzdata registry

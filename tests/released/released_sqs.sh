@@ -1,8 +1,9 @@
 #!/bin/bash
-#  Runs the last release's tests of the gateway for SQS on the present programs.
+#  Runs the releases' tests of the gateway for SQS on the present programs.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #    STINT_BIN    directory of the programs             (.build/release)
+#    FULL         yes: also the tests that a newer version has word for word
 #
 #  Tier: clients
 #  Needs: history git cluster curl openssl python3-boto3 python3-zmq python3-celery python3-pycurl

@@ -1,5 +1,5 @@
 #!/bin/bash
-#  Lists the releases, builds their programs, and runs the tests of the last one on the present code.
+#  Lists the releases, builds their programs, and runs their tests on the present code.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Usage, after tests/e2e/scene.sh:   . tests/released/releases.sh
@@ -7,8 +7,8 @@
 #  tests/e2e/scene.sh assigns variables that are used here, and other scripts read those set here.
 #  shellcheck disable=SC2154,SC2034
 
-releases='3cea581 793f34e4 1cd8bac2 57781c0a'
-last_release=${releases##* }
+releases='3cea581 793f34e4 1cd8bac2 57781c0a 0b8252c4'
+tested_releases=${releases#*1cd8bac2 }  # their own tests and manuals run, too
 
 #  Succeeds if a release is older than another one: is_before RELEASE OTHER
 is_before ()
@@ -30,20 +30,31 @@ build ()
     ) 9> "$old.lock" > "$home/make.log" 2>&1 || fail "$1 cannot be built"
 }
 
-#  Unpacks the last release, with its tests prepared by adapt.py: unpack FOLDER
-unpack ()
+#  Unpacks each tested release into $home/RELEASE, without the tests in left_out.table.
+unpack_releases ()
 {
-    mkdir "$1"
-    git archive "$last_release" ':!tests/fuzz' | tar -x -C "$1" || fail "git archive $last_release"
-    "$PYTHON" tests/released/adapt.py "$1" || fail "the tests of $last_release cannot be prepared"
+    local release
+    for release in $tested_releases; do
+        mkdir "$home/$release"
+        git archive "$release" ':!tests/fuzz' | tar -x -C "$home/$release" || fail "git archive $release"
+        "$PYTHON" tests/released/left_out.py "$release" "$home/$release" ||
+            fail "left_out.table does not fit $release"
+    done
 }
 
-#  Like unpack, and replaces the release's code with the present one. The pages stay those of the
-#  release, because their examples are tests: unpack_with_present_code FOLDER
-unpack_with_present_code ()
+#  Sets the array $newer to the unpacked releases after this one. They are still unchanged,
+#  because the oldest release runs first: find_newer RELEASE
+find_newer ()
+{
+    read -ra newer <<< "${tested_releases#*"$1"}"
+    newer=("${newer[@]/#/$home/}")
+}
+
+#  Replaces the code of an unpacked release with the present one. The pages stay those of the
+#  release, because their examples are tests: use_present_code FOLDER
+use_present_code ()
 {
     local folders=(common broker worker client)
-    unpack "$1"
     find "${folders[@]/#/$1/}" ! -type d ! -name '*.md' -delete
     tar -c --exclude='*.md' --exclude={node_modules,__pycache__} "${folders[@]}" |
         tar -x -C "$1" --no-same-owner || fail 'the present code cannot be copied'
@@ -53,23 +64,55 @@ unpack_with_present_code ()
         fail 'the present code cannot be committed'
 }
 
-#  Runs scripts of the last release on the present code, and adds up their results:
+#  Sets the array $scripts to the scripts of a release that have a test to run, and adds the
+#  number of the other tests to $twins: choose_scripts RELEASE SCRIPT...
+choose_scripts ()
+{
+    local script newer answer='0 run'
+    find_newer "$1"
+    scripts=()
+    for script in "${@:2}"; do
+        [ -e "$home/$1/tests/e2e/$script.sh" ] || continue
+        [ "${FULL:-}" = yes ] ||
+            answer=$("$PYTHON" tests/released/twins.py "$script" "$home/$1" . "${newer[@]}") ||
+            fail "$script of $1 cannot be compared"
+        twins=$((twins + ${answer% *}))
+        [ "${answer#* }" = omit ] || scripts+=("$script")
+    done
+}
+
+#  Adds the results of a script to $passed, $failed and $skipped: run_old_script RELEASE SCRIPT
+run_old_script ()
+{
+    local counts=(1 0 0)
+    echo "$2 of $1:"
+    STINT_BIN=$bin bash "$home/$1/tests/e2e/$2.sh" 2>&1 | tee "$home/said"
+    code=${PIPESTATUS[0]}
+    [[ ! $(tail -n 1 "$home/said") =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]] ||
+        counts=("${BASH_REMATCH[@]:1}")
+    if [ "$code" -ne 0 ]; then
+        echo "$scene: FAILED: $2 of $1; see tests/released/left_out.table"
+        [ "${counts[1]}" -gt 0 ] || counts=(0 1 0)
+    fi
+    passed=$((passed + counts[0])) failed=$((failed + counts[1])) skipped=$((skipped + counts[2]))
+}
+
+#  Runs scripts of the tested releases on the present code, and adds up their results:
 #  run_old_scripts SCRIPT...
 run_old_scripts ()
 {
-    local script counts passed=0 failed=0 skipped=0
-    unpack_with_present_code "$home/tree"
-    for script; do
-        STINT_BIN=$bin bash "$home/tree/tests/e2e/$script.sh" 2>&1 | tee "$home/said"
-        code=${PIPESTATUS[0]} counts=(1 0 0)
-        [[ ! $(tail -n 1 "$home/said") =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]] ||
-            counts=("${BASH_REMATCH[@]:1}")
-        if [ "$code" -ne 0 ]; then
-            echo "$scene: FAILED: $script of $last_release; see tests/released/left_out.table"
-            [ "${counts[1]}" -gt 0 ] || counts=(0 1 0)
-        fi
-        passed=$((passed + counts[0])) failed=$((failed + counts[1])) skipped=$((skipped + counts[2]))
+    local release script scripts results='' twins=0 passed=0 failed=0 skipped=0
+    unpack_releases
+    for release in $tested_releases; do
+        choose_scripts "$release" "$@"
+        [ ${#scripts[@]} -gt 0 ] || continue
+        "$PYTHON" tests/released/adapt.py "$home/$release" || fail "the tests of $release cannot be prepared"
+        use_present_code "$home/$release"
+        for script in "${scripts[@]}"; do run_old_script "$release" "$script"; done
     done
-    echo "the tests of $last_release: $passed passed, $failed failed, $skipped skipped"
+    #  The runner takes three zeros for a failure, which they are only without twins
+    [[ $twins -gt 0 && $passed$failed$skipped = 000 ]] ||
+        results="; $passed passed, $failed failed, $skipped skipped"
+    echo "the tests of $tested_releases: $twins twins of newer tests left out$results"
     [ "$failed" -eq 0 ]
 }
