@@ -38,7 +38,8 @@ def adapt_python(path):
             import_python_optionally)
     replace(path, r" and words in error\.text", "")  # refused() of sqs_scene.py
     if "self.assert" in path.read_text():
-        replace(path, r"\A(?s:.*?)(?=^import |^from )", r"\g<0>import any_wording\n")
+        replace(path, r"\A(?s:.*?)(?=^import |^from (?!__future__))",
+                r"\g<0>import any_wording\n")
         shutil.copy(HERE / "any_wording.py", path.parent)
 
 
