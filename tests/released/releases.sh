@@ -26,7 +26,7 @@ build ()
         flock 9
         [ -e "$old/unpacked" ] || { git archive "$1" | tar -x -C "$old" && touch "$old/unpacked"; }
         env -u MAKELEVEL -u MAKEFLAGS make -r -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 \
-            CC="${CCACHE:-} ${CC:-cc}" PRECOMPILED= "${@:2}"
+            CC="../../../tests/cache.sh ${CC:-cc}" PRECOMPILED= "${@:2}"
     ) 9> "$old.lock" > "$home/make.log" 2>&1 || fail "$1 cannot be built"
 }
 
