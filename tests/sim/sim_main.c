@@ -2,11 +2,11 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  usage: sim [--seed N] [--seeds N] [--seconds S] [--events N] [--recoveries N]
-//             [--within S] [--processes N] [--go-on] [--mutant]
+//             [--processes N] [--go-on] [--mutant]
 //
 //  Runs one simulation for each of N seeds, beginning with --seed or a random one. More
-//  seeds follow until the given numbers of seconds, events and recoveries are reached,
-//  but not after --within seconds. When a check fails, the program prints the shortest run
+//  seeds follow until the given numbers of seconds, events and recoveries are reached.
+//  When a check fails, the program prints the shortest run
 //  that shows it and the kind of the check (sim_check.h), and exits with 1. It also exits
 //  with 1 if a rare event never occurred in a long enough run. --seed without other options
 //  prints all events of that simulation. --go-on lists all failing simulations instead of
@@ -39,7 +39,6 @@ typedef struct {
     uint64_t events;      //  Minimum number of events
     uint64_t recoveries;  //  Minimum number of recoveries
     uint64_t seconds;     //  Minimum duration
-    uint64_t within;      //  Maximum duration; 0: none
     uint64_t processes;   //  Number of parallel processes
     bool seeded;          //  A seed was given
     bool amount;          //  An amount of work was given
@@ -164,8 +163,6 @@ static bool
 s_has_done (const s_options_t *options, const sim_counts_t *counts, uint64_t seed,
             double lasted)
 {
-    if (options->within && lasted >= (double) options->within)
-        return true;
     return seed - options->seed >= options->seeds
            && counts->events * options->processes >= options->events
            && counts->recoveries * options->processes >= options->recoveries
@@ -328,7 +325,6 @@ s_read_options (int argc, char **argv)
         {"seeds", required_argument, NULL, 'n'},
         {"seconds", required_argument, NULL, 't'},
         {"events", required_argument, NULL, 'e'},
-        {"within", required_argument, NULL, 'w'},
         {"go-on", no_argument, NULL, 'g'},
         {"mutant", no_argument, NULL, 'm'},
         {"processes", required_argument, NULL, 'p'},
@@ -339,9 +335,8 @@ s_read_options (int argc, char **argv)
     long processors = sysconf (_SC_NPROCESSORS_ONLN);
     options.processes = processors > 0 ? (uint64_t) processors : 1;
     uint64_t *numbers [128] = {
-        ['s'] = &options.seed,     ['n'] = &options.seeds,  ['t'] = &options.seconds,
-        ['e'] = &options.events,   ['w'] = &options.within, ['r'] = &options.recoveries,
-        ['p'] = &options.processes};
+        ['s'] = &options.seed,   ['n'] = &options.seeds,      ['t'] = &options.seconds,
+        ['e'] = &options.events, ['r'] = &options.recoveries, ['p'] = &options.processes};
     int option;
     while ((option = getopt_long (argc, argv, "", names, NULL)) != -1) {
         if (option == '?')
