@@ -10,15 +10,27 @@
 #  The folder may be deleted at any time. It is used only if it is the user's own and writable, so
 #  that sudo leaves no files of root in it. Without a cache or ccache, the compiler runs directly.
 
-folder=${BUILD_CACHE-${XDG_CACHE_HOME:-$HOME/.cache}/stint-build}
-[ -d "$folder" ] || mkdir -p "$folder" 2> /dev/null
-[ -d "$folder" ] && [ -O "$folder" ] && [ -w "$folder" ] || folder=''
+base=${XDG_CACHE_HOME:-${HOME:+$HOME/.cache}}
+folder=${BUILD_CACHE-${base:+$base/stint-build}}
+
+#  Only some shells expand the tilde in an argument of make. ccache would expand a dollar sign.
+case $folder in \~ | \~/*) folder=$HOME${folder#\~} ;; esac
+case $folder in *\$*) folder='' ;; esac
+
+#  Succeeds if a folder exists or can be created, and is the user's own: is_usable FOLDER
+is_usable ()
+{
+    { [ -d "$1" ] || mkdir -p "$1" 2> /dev/null; } && [ -O "$1" ] && [ -w "$1" ]
+}
+
+is_usable "$folder" && is_usable "$folder/ccache/tmp" || folder=''
 
 if [ "$1" = --folder ]; then
     [ -z "$folder" ] || realpath -m "$folder"
     exit
 fi
-[ -n "$folder" ] && command -v ccache > /dev/null || exec "$@"
+[ -n "$folder" ] || exec "$@"
+command -v ccache > /dev/null || exec "$@"
 
 #  Precompiled headers need this sloppiness, and no source uses __DATE__ or __TIME__.
 export CCACHE_DIR="$folder/ccache" CCACHE_SLOPPINESS=pch_defines,time_macros

@@ -88,6 +88,10 @@ for _ in first second; do
     git checkout -q names.sh
 done
 
+for damage in '\377' '\0'; do
+    printf %b "$damage" | tee "$BUILD_CACHE"/stamps/* > /dev/null
+    lints 0 'lint: ok' common/share.c
+done
 rm -r "$BUILD_CACHE"
 for BUILD_CACHE in "$BUILD_CACHE" '' /dev/null/cache; do
     lints 0 'shellcheck: 1 to check' greet.sh

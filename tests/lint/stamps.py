@@ -17,7 +17,7 @@ UNUSED_S = 30 * 24 * 3600  # after which a stamp is removed
 def hash_file(file: str) -> str:
     try:
         return hashlib.sha256(Path(file).read_bytes()).hexdigest()
-    except FileNotFoundError:
+    except (OSError, ValueError):  # a damaged list of headers can have any name
         return "missing"
 
 
@@ -38,7 +38,7 @@ class Stamps:
 
     def read(self, context: str, files: list[str]) -> str:
         """Returns the text of a stamp, or an empty text if there is none."""
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, UnicodeError):
             if self.folder:
                 stamp = self.folder / self.name(context, files)
                 text = stamp.read_text()

@@ -69,10 +69,12 @@ for name in first second; do
     grep -q "the $name page" "$copy/$page" || fail 'the cache has an outdated page'
 done
 says '^direct_cache_hit.1$' ccache -d "$BUILD_CACHE/ccache" --print-stats || fail 'another clone compiles again'
-for folder in '' /dev/null/cache; do
+mkdir "$home/blocked" && touch "$home/blocked/ccache"
+for folder in '' /dev/null/cache "$home/blocked" "$home/a\$b" \~/tilde; do
     rm "$copy/$sum"
-    BUILD_CACHE=$folder build $sum
+    HOME=$home BUILD_CACHE=$folder build $sum
 done
+[ -d "$home/tilde/ccache" ] || fail 'a tilde is not the home directory'
 rm "$copy/$sum"
 echo '#error the header was read' > "$home/mocks/system.h"
 says 'the header was read' make -C "$copy" PACKAGES= $sum || fail "the cache ignores the system's headers"
