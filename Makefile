@@ -109,6 +109,16 @@ $(foreach folder,sim support fuzz,$(B)/tests/$(folder)/%.o): MODE_release += -O1
 $(B)/tests/unit/%.o: MODE_release := -O0 -g1
 $(B)/tests/unit/%.o: MODE_asan += -O0
 
+#  The folders with precompiled headers, each after those that contain it, and their headers.
+PRECOMPILED := $(if $(findstring clang,$(CC)),,broker/core tests/sim tests/unit tests/unit/broker/core)
+PRECOMPILED_broker/core := broker/core/state/state.h
+PRECOMPILED_tests/sim := tests/sim/sim_truth.h
+PRECOMPILED_tests/unit := tests/support/check_assert.h
+PRECOMPILED_tests/unit/broker/core := $(PRECOMPILED_tests/unit) tests/support/core_fixture.h
+
+#  The tests are full of macros. Without tracking, an error names only the line of the macro's use.
+$(B)/tests/sim/%.o $(B)/tests/unit/%.o: WARNINGS += $(if $(PRECOMPILED),-ftrack-macro-expansion=0)
+
 #  Objects depend on a checksum of this section without its comments, not on the whole Makefile.
 FLAGS_STAMP := $(B)/flags.$(firstword $(shell \
     sed -n '/^MSGPACK/,/^FLAGS_STAMP/ { /^[ $$A-Za-z]/p; }' Makefile | cksum))
@@ -299,18 +309,17 @@ $(B)/client/web/web_page.o: CACHED :=
 
 SOURCE = $<
 $(B)/%.o: %.c $(FLAGS_STAMP) | $(B)/raft
-	@mkdir -p $(@D) && echo "  cc    $<"
-	$(Q)$(call compile,$(patsubst %.gch,-include %,$(filter %.gch,$^)) $(SOURCE))
+	$(Q)echo "  cc    $<"; [ -d $(@D) ] || mkdir -p $(@D); \
+	$(call compile,$(patsubst %.gch,-include %,$(lastword $(filter %.gch,$^))) $(SOURCE))
 
-#  Parsing the state of the core is much of the work in these folders, so each has it as a
-#  precompiled header, with the flags of its objects. gcc ignores such a header if another version
-#  wrote it; clang would fail. make warnings uses none, and thus detects a missing include.
-PRECOMPILED := $(if $(findstring clang,$(CC)),,broker/core tests/sim tests/unit/broker/core)
+#  Parsing headers is much of the work in some folders, so these have theirs precompiled, with the
+#  flags of their objects. gcc ignores such a header if another version wrote it; clang would fail.
+#  make warnings uses none, and thus detects a missing include.
+$(B)/%/precompiled.h.gch: $(FLAGS_STAMP) | $(B)/raft
+	@mkdir -p $(@D) && echo "  pch   $*" && printf '#include "%s"\n' $(PRECOMPILED_$*) > $(basename $@)
+	$(Q)$(call compile,$(basename $@)) && sha256sum < $@ > $@.sum
+
 $(foreach folder,$(PRECOMPILED),$(eval $(call below,$(folder)): $(B)/$(folder)/precompiled.h.gch))
-
-$(B)/%/precompiled.h.gch: broker/core/state/state.h $(FLAGS_STAMP) | $(B)/raft
-	@mkdir -p $(@D) && echo "  pch   $*" && echo '#include "$<"' > $(basename $@)
-	$(Q)$(call compile,$(basename $@))
 
 #  This file says whether the build uses libraft, "yes" or "no". Only RAFT=no turns a yes into a
 #  no, so that a build does not lose its clusters under sudo, with another PKG_CONFIG_PATH.

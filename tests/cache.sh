@@ -35,6 +35,9 @@ command -v ccache > /dev/null || exec "$@"
 #  Precompiled headers need this sloppiness, and no source uses __DATE__ or __TIME__.
 export CCACHE_DIR="$folder/ccache" CCACHE_SLOPPINESS=pch_defines,time_macros
 
+#  ccache reads the checksum in NAME.gch.sum, and not the 15 MB of a precompiled header.
+export CCACHE_PCH_EXTSUM=1
+
 #  With -MD the compiler lists all headers, also the system's, which saves ccache a preprocessor run.
 case " $* " in *' -MD '*) export CCACHE_DEPEND=1 ;; esac
 exec ccache "$@"

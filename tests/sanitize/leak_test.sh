@@ -54,7 +54,10 @@ Test (planted, assertion_beside_a_thread)
 {
     pthread_t thread;
     pthread_create (&thread, NULL, endless, NULL);
+    cr_expect (lost, "no %s", "flour");
+    cr_expect_str_eq ("rye", "wheat");
     cr_assert_eq (lost, thread);
+    puts ("after the assertion");
 }
 Test (planted, crash)
 {
@@ -82,6 +85,10 @@ grep -qx 'check: 1 passed, 3 failed, 1 skipped' "$log" || fail 'other tests fail
 for name in leak assertion_beside_a_thread crash; do
     grep -q "FAIL. planted/$name" "$log" || fail "planted/$name is not named"
 done
+for message in 'no flour$' 'rye.*wheat' '(lost) == (thread)'; do
+    grep -q "test_text.c:[0-9]*: .*$message" "$log" || fail "no failed assertion says $message"
+done
+! grep -q 'after the assertion' "$log" || fail 'a test goes on after a failed assertion'
 grep -qx 'SKIP: planted/skip: no oven' "$log" || fail 'the skip is not named'
 has_leaked 77 || fail 'a leak of a test is not reported'
 folder=$(grep '^/tmp/stint-' "$log") || fail 'the output of a failed test is missing'

@@ -26,8 +26,8 @@
 #include "broker/cluster/raft/replica.h"
 #include "common/containers/stint_index.h"
 #include "common/os/stint_clock.h"
+#include "tests/support/check_assert.h"
 
-#include <criterion/criterion.h>
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <ftw.h>
@@ -135,6 +135,22 @@ criterion_send_assert (struct criterion_assert_stats *stats)
         return;
     s_current.failed = true;
     fprintf (stderr, "%s:%u: %s\n", stats->file, stats->line, stats->message);
+}
+
+void
+check_report (const char *file, int line, char *standard, const char *format, ...)
+{
+    char *own = NULL;
+    va_list arguments;
+    va_start (arguments, format);
+    cr_vasprintf (&own, format, arguments);
+    va_end (arguments);
+    criterion_send_assert (
+        &(struct criterion_assert_stats){.message = own && own [1] ? own + 1 : standard,
+                                         .line = (unsigned) line,
+                                         .file = file});
+    cr_asprintf_free (own);
+    cr_asprintf_free (standard);
 }
 
 void

@@ -126,7 +126,7 @@ s_given (uint32_t worker, uint64_t id, const char *body)
 Test (core_meta, a_task_keeps_it_over_crashes_and_until_it_is_deleted)
 {
     uint64_t id = s_push ("flour", TERMS ("shop", "ann", "traceparent", TRACE));
-    cr_assert_eq (rig_task (s_rig, id)->payload.size, 5 + rig_task (s_rig, id)->meta);
+    cr_assert_eq (rig_task (s_rig, id)->payload.size, 5u + rig_task (s_rig, id)->meta);
     rig_crash (s_rig, s_rig->sealed);
     cr_assert_str_eq (s_meta (id), "traceparent=" TRACE " shop=ann");
     uint32_t worker = rig_worker (s_rig, 7, 1);
