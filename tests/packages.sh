@@ -281,7 +281,7 @@ install_raft ()
             echo "deb $(mirror "$release") $release-backports main" > "$work/sources.list"
             [ ! -e /etc/apt/sources.list ] || cat /etc/apt/sources.list >> "$work/sources.list"
             set -- -o "Dir::Etc::SourceList=$work/sources.list" -o "Dir::State::Lists=$work/lists" \
-                -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
+                -o "Dir::Cache::pkgcache=$work/all.bin" -o "Dir::Cache::srcpkgcache=$work/sources.bin"
             apt "$@" update || true
         fi
         set -- "$@" -t "$release-backports"
