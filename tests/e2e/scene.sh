@@ -109,11 +109,14 @@ await ()
 await_from ()
 {
     local await_pid=$1 await_what=$2 await_until=$((SECONDS + TEST_TIMEOUT)) await_error=''
+    local await_ms=10
     shift 2
     #  The command runs once more after an error, because it may have become true meanwhile
     until "$@"; do
         [ -z "$await_error" ] || fail "$await_error: $await_what"
-        nap 10
+        #  A check often starts several processes, so the pauses grow with the wait
+        nap $await_ms
+        await_ms=$((await_ms < 200 ? await_ms * 5 / 4 : await_ms))
         [ "$SECONDS" -lt "$await_until" ] || await_error="not within $TEST_TIMEOUT s"
         [ -z "$await_pid" ] || ! has_ended "$await_pid" || await_error="process $await_pid ended before"
         [ "$noted_at" = "$SECONDS" ] || note_exit_codes

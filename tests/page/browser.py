@@ -22,11 +22,12 @@ WAIT = int(os.environ["TEST_TIMEOUT"])  # seconds
 
 def until(what, condition):
     """Returns the first true value of a condition, or fails."""
-    end = time.monotonic() + WAIT
+    end, pause = time.monotonic() + WAIT, 0.02
     while not (value := condition()):
         if time.monotonic() > end:
             raise AssertionError(f"not within {WAIT} s: {what}")
-        time.sleep(0.02)
+        time.sleep(pause)
+        pause = min(pause * 1.25, 0.2)  # each check costs the browser processor time
     return value
 
 
