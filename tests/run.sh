@@ -7,5 +7,5 @@ cd "$(dirname "$0")/.." || exit
 
 #  Each script has a home directory of its own, but shares the user's cache.
 BUILD_CACHE=$(tests/cache.sh --folder)
-export BUILD_CACHE
+export BUILD_CACHE GOCACHE="${BUILD_CACHE:-$PWD/.build}/go"
 exec "$PYTHON" tests/run.py "$@"

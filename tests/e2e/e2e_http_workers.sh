@@ -11,7 +11,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh e2e_http_workers stint-web
-export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin GOCACHE=$bin/go-cache GOPROXY=off GOTOOLCHAIN=local
+export PYTHONPATH=$PWD/tests/http STINT_BIN=$bin GOPROXY=off GOTOOLCHAIN=local
 
 take_ports
 pids=()

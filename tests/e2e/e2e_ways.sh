@@ -88,8 +88,8 @@ for file in *; do
     esac || fail "no command of $page uses $language/$file"
 done
 
-#  Compilers download nothing. Go 1.20 and later compile the standard library, so its cache stays.
-export GOCACHE=$bin/go-cache GOPROXY=off GOTOOLCHAIN=local
+#  Compilers download nothing.
+export GOPROXY=off GOTOOLCHAIN=local
 export CARGO_HOME=$home/cargo CARGO_NET_OFFLINE=true CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0
 unset CARGO_TARGET_DIR
 declare -A servers pids  # command lines and processes, by program

@@ -22,6 +22,8 @@ cd "$(dirname "$0")/../.." || exit
 begin_sessions ()
 {
     [ "${FULL:-}" != yes ] || : > "$home/$1.typed"
+    #  The sessions write no bytecode, so each Python process would compile the package again
+    "$PYTHON" -m compileall -q "$2/client/python/stint"
     begin "$1" env TREE="$2" TRANSCRIPT="$home/$1.jsonl" TYPED="$home/$1.typed" STINT_BIN="$3" \
         bash tests/e2e/e2e_sessions.sh
     runs[$1]=$last
