@@ -314,10 +314,11 @@ $(B)/%.o: %.c $(FLAGS_STAMP) | $(B)/raft
 
 #  Parsing headers is much of the work in some folders, so these have theirs precompiled, with the
 #  flags of their objects. gcc ignores such a header if another version wrote it; clang would fail.
-#  make warnings uses none, and thus detects a missing include.
+#  make warnings uses none, and thus detects a missing include. ccache trusts the checksum, so a
+#  build that is killed must leave the right one or none.
 $(B)/%/precompiled.h.gch: $(FLAGS_STAMP) | $(B)/raft
 	@mkdir -p $(@D) && echo "  pch   $*" && printf '#include "%s"\n' $(PRECOMPILED_$*) > $(basename $@)
-	$(Q)$(call compile,$(basename $@)) && sha256sum < $@ > $@.sum
+	$(Q)rm -f $@.sum && $(call compile,$(basename $@)) && sha256sum < $@ > $@.new && mv $@.new $@.sum
 
 $(foreach folder,$(PRECOMPILED),$(eval $(call below,$(folder)): $(B)/$(folder)/precompiled.h.gch))
 

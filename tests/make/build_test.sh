@@ -48,6 +48,8 @@ build
 echo '#error the header was read' >> "$copy/broker/core/state/streak.h"
 says 'the header was read' make -C "$copy" PACKAGES= .build/release/broker/core/core.o ||
     fail 'a change of a precompiled header compiles nothing'
+[ ! -e "$copy/.build/release/broker/core/precompiled.h.gch.sum" ] ||
+    fail 'an interrupted compilation leaves the checksum of the old header'
 
 sed -i 's/^WARNINGS := /&-Wundef /' "$copy/Makefile"
 build .build/release/common/proto/stint_sum.o
