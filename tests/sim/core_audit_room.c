@@ -23,6 +23,26 @@ s_audit_tasks (const core_t *core)
     return NULL;
 }
 
+//  The journal counts for each block the unfinished tasks whose payloads it has.
+
+static const char *
+s_audit_unfinished (const core_t *core)
+{
+    uint64_t open = journal_open (core->journal);
+    uint64_t blocks = journal_totals (core->journal).blocks, wrong = 0;
+    uint32_t *counts = stint_make (blocks + 1, sizeof *counts);
+    for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
+        const task_t *task = row_task (core, slot);
+        if (task->id && !task_ended (task->state) && task->payload.block)
+            counts [open - task->payload.block]++;
+    }
+    for (uint64_t age = 0; age <= blocks; age++)
+        wrong += counts [age] != journal_unfinished (core->journal, open - age);
+    free (counts);
+    AUDIT (wrong == 0);
+    return NULL;
+}
+
 static const char *
 s_audit_batches (const core_t *core)
 {
@@ -48,6 +68,7 @@ core_audit_ages (const core_t *core)
 {
     const producers_t *producers = &core->producers;
     PASS (s_audit_tasks (core));
+    PASS (s_audit_unfinished (core));
     PASS (s_audit_batches (core));
     AUDIT (core->groups.ages.count == core->groups.groups.count);
     AUDIT (producers->idle.count + producers->left.count == producers->producers.count);

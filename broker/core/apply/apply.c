@@ -660,6 +660,7 @@ s_make_kind (core_t *core, uint32_t slot, const record_kept_task_t *record)
     //  Unless a LEASE follows, a waiting task keeps its turn: see s_on_lease
     if (state != STINT_RUNNING)
         task->timed = false;
+    body_count_unfinished (core, task, false);
     task->state = 0;
     place_bring (core, slot, state, record->state != STINT_BLOCKED);
     apply_steps_join (core, slot);

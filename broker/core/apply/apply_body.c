@@ -120,16 +120,20 @@ body_restore (core_t *core, task_t *task, const record_kept_task_t *record)
     core->bodies.taken |= record->payload.apart;
     if (done && record->record.size == 0 && (!body || body->meta == 0))
         return;
-    if (pending)
+    if (pending) {
         groups_count_pending (&core->groups, task, false);
+        body_count_unfinished (core, task, false);
+    }
     if (record->payload.apart)
         body_take (core, task);
     else {
         body_keep_payload (core, task, &record->head, record->payload.bytes);
         task->meta = 0;
     }
-    if (pending)
+    if (pending) {
         groups_count_pending (&core->groups, task, true);
+        body_count_unfinished (core, task, true);
+    }
 }
 
 const char *

@@ -37,6 +37,15 @@ body_keep_payload (core_t *core, task_t *task, const record_t *record,
                         stint_title_function (payload));
 }
 
+//  Begins or ends to count the payload of a task as that of an unfinished task.
+static inline void
+body_count_unfinished (core_t *core, const task_t *task, bool more)
+{
+    if (!task->payload.block)
+        return;
+    journal_count_unfinished (core->journal, task->payload.block, more);
+}
+
 //  Remembers the payload of a RECORD_BODY for the next record. Returns null, or an error
 //  message.
 const char *body_note (core_t *core, const record_body_t *record);

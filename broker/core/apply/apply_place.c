@@ -3,6 +3,7 @@
 
 #include "broker/core/apply/apply_place.h"
 
+#include "broker/core/apply/apply_body.h"
 #include "broker/core/apply/hold.h"
 #include "broker/core/apply/pause.h"
 #include "broker/core/apply/retrying.h"
@@ -182,8 +183,8 @@ s_update_due (core_t *core, uint32_t slot)
         task_dues_push (&core->tasks.dues, pool, slot);
 }
 
-//  Counts a task as unfinished for its key from its creation to its end, and holds its
-//  unique key for that time. The state `before` is 0 for a new task.
+//  Counts a task as unfinished for the cache and for its key from its creation to its end,
+//  and holds its unique key for that time. The state `before` is 0 for a new task.
 
 static void
 s_count_pending (core_t *core, uint32_t slot, uint8_t before)
@@ -193,6 +194,9 @@ s_count_pending (core_t *core, uint32_t slot, uint8_t before)
     bool was = before && !task_ended (before);
     bool is = !task_ended (task->state);
     if (was == is)
+        return;
+    body_count_unfinished (core, task, is);
+    if (!task->kind)
         return;
     groups_count_pending (&core->groups, task, is);
     if (kinds->kinds.pool [task->kind].unique)
@@ -219,10 +223,9 @@ s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
     if (task->failures > 0)
         retrying_update (core, slot);
     groups_update (&core->groups, task->group);
-    if (task->kind) {
-        s_count_pending (core, slot, before);
+    s_count_pending (core, slot, before);
+    if (task->kind)
         s_update_due (core, slot);
-    }
     return true;
 }
 

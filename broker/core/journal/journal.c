@@ -12,6 +12,7 @@
 #define PAGE 4096        //  Approximate bytes of an engine's page
 #define MOVES_MAX 64     //  Trims that wait for a durable block; further ones are merged
 #define URGENT_SHARE 64  //  Part of the slack that is worth an urgent compaction: 1/64
+#define HISTORY_SHARE 8  //  Part of the cache that unfinished tasks leave to others: 1/8
 
 _Static_assert(STINT_BLOCK_MAX <= UINT32_MAX,
                "a journal_place_t has 32 bits for an offset");
@@ -19,7 +20,16 @@ _Static_assert(STINT_BLOCK_MAX - STINT_PAYLOAD_MAX
                    >= JOURNAL_WHOLE * JOURNAL_BLOCK + 2 * STINT_HEADER_MAX,
                "a record has one payload, or JOURNAL_WHOLE blocks of them, and a message");
 
+//  A link in a ring of cached blocks. The first block after the ring's own link is evicted
+//  first.
+
+typedef struct s_link {
+    struct s_link *next, *prev;
+    uint64_t number;  //  Number of the block; 0: the link of the ring itself
+} s_link_t;
+
 struct journal_memory {
+    s_link_t link;      //  In `unfinished` or `history`, while the block is cached
     atomic_uint users;  //  The journal, and messages that quote the block
     size_t capacity;    //  Most bytes of the block
     uint8_t data [];    //  Bytes of the block
@@ -27,7 +37,8 @@ struct journal_memory {
 
 typedef struct {
     journal_memory_t *memory;  //  Null when the block is only on disk
-    size_t size;               //  Bytes of the block, header included
+    uint32_t size;             //  Bytes of the block, header included
+    uint32_t unfinished;       //  Unfinished tasks whose payloads it has
     int64_t live;              //  Bytes that are still needed
     int64_t cold;              //  Those of them from journal_hold_cold
     uint64_t next_id;          //  Tasks below this number are in it or in earlier blocks
@@ -59,11 +70,15 @@ struct journal {
     int64_t live;                //  Live bytes of all blocks
     uint64_t memory;             //  Bytes of durable blocks in memory
     uint64_t memory_max;         //  Most bytes of durable blocks in memory
+    s_link_t unfinished;         //  Cached blocks with payloads of unfinished tasks
+    s_link_t history;            //  The other cached blocks
+    uint64_t history_bytes;      //  Bytes of these
     uint64_t waiting;            //  Bytes of sealed blocks that are not durable
     journal_memory_t *open;      //  Memory of the open block
     stint_writer_t writer;       //  Writes into the open block
     int64_t open_live;           //  Live bytes of the open block
     int64_t open_cold;           //  Those of them from journal_hold_cold
+    uint32_t open_unfinished;    //  Unfinished tasks whose payloads the open block has
     bool evicts_cold;            //  Cold records do not keep a block in memory
     bool newer;                  //  Version 0.1.0 cannot read the open block
     s_move_t moves [MOVES_MAX];  //  Pending trims, in order
@@ -106,6 +121,8 @@ journal_new (uint64_t memory_max)
     self->room = UINT64_MAX;
     self->block = JOURNAL_BLOCK;
     self->first = self->next = 1;
+    self->unfinished.next = self->unfinished.prev = &self->unfinished;
+    self->history.next = self->history.prev = &self->history;
     return self;
 }
 
@@ -208,7 +225,7 @@ journal_adopt (journal_t *self, uint64_t number, size_t size)
     if (self->next == self->first)
         self->first = self->next = number;
     assert (number == self->next);
-    s_add (self, (s_block_t){.size = size});
+    s_add (self, (s_block_t){.size = (uint32_t) size});
     self->taken = self->durable = number;
 }
 
@@ -283,8 +300,9 @@ s_seal (journal_t *self)
 {
     size_t size = self->writer.size;
     s_close_header (self, self->open->data, size);
-    s_block_t block = {s_fit (self, size), size, self->open_live, self->open_cold,
-                       self->next_id};
+    s_block_t block = {s_fit (self, size), (uint32_t) size, self->open_unfinished,
+                       self->open_live,    self->open_cold, self->next_id};
+    self->open_unfinished = 0;
     self->open = NULL;
     self->writer = (stint_writer_t){NULL, 0, 0};
     self->open_live = self->open_cold = 0;
@@ -366,28 +384,81 @@ journal_take (journal_t *self, uint64_t *number, stint_bytes_t *block)
 
 //  ---------------------------------------------------------------------------------
 //  Memory
+//
+//  The cache evicts the blocks of ended tasks before those of unfinished tasks, the oldest
+//  first. Of a backlog it evicts the newest blocks, because the oldest tasks start next. A
+//  block that had to be loaded is evicted last. Each step takes constant time.
+
+static void
+s_cache (journal_t *self, uint64_t number, bool evicted_first)
+{
+    const s_block_t *block = s_block (self, number);
+    s_link_t *ring = block->unfinished > 0 ? &self->unfinished : &self->history;
+    s_link_t *link = &block->memory->link, *next = evicted_first ? ring->next : ring;
+    *link = (s_link_t){next, next->prev, number};
+    link->prev->next = next->prev = link;
+    self->memory += block->size;
+    self->history_bytes += block->unfinished > 0 ? 0 : block->size;
+}
+
+static void
+s_uncache (journal_t *self, const s_block_t *block)
+{
+    const s_link_t *link = &block->memory->link;
+    link->prev->next = link->next;
+    link->next->prev = link->prev;
+    self->memory -= block->size;
+    self->history_bytes -= block->unfinished > 0 ? 0 : block->size;
+}
 
 static void
 s_forget (journal_t *self, s_block_t *block)
 {
     if (!block->memory)
         return;
+    s_uncache (self, block);
     s_recycle (self, block->memory);
     block->memory = NULL;
-    self->memory -= block->size;
 }
 
-//  Removes durable blocks from memory until the remaining ones fit. The newest blocks are
-//  removed first, because the oldest tasks start next. The block `stays` is not removed.
+//  Removes durable blocks from memory until the remaining ones fit. The block `stays`,
+//  which was cached last, is not removed.
 
 static void
 s_evict (journal_t *self, uint64_t stays)
 {
-    uint64_t newest = self->durable;
-    for (; self->memory > self->memory_max && newest >= self->first; newest--) {
-        if (newest != stays)
-            s_forget (self, s_block (self, newest));
+    while (self->memory > self->memory_max) {
+        uint64_t ended = self->history.next->number, needed = self->unfinished.next->number;
+        ended = ended == stays ? 0 : ended;
+        needed = needed == stays ? 0 : needed;
+        bool has_surplus = self->history_bytes > self->memory_max / HISTORY_SHARE;
+        uint64_t number = ended && (has_surplus || !needed) ? ended : needed;
+        if (!number)
+            return;
+        s_forget (self, s_block (self, number));
     }
+}
+
+void
+journal_count_unfinished (journal_t *self, uint64_t number, bool more)
+{
+    s_block_t *block = number == self->next ? NULL : s_block (self, number);
+    uint32_t *count = block ? &block->unfinished : &self->open_unfinished;
+    assert (more || *count > 0);
+    bool moves =
+        *count == (more ? 0 : 1) && block && block->memory && number <= self->durable;
+    if (moves)
+        s_uncache (self, block);
+    *count = more ? *count + 1 : *count - 1;
+    if (moves)
+        s_cache (self, number, false);
+}
+
+uint32_t
+journal_unfinished (const journal_t *self, uint64_t number)
+{
+    return number == self->next ? self->open_unfinished
+                                : s_block (self, number)->unfinished;
 }
 
 void
@@ -415,10 +486,10 @@ journal_durable (journal_t *self, uint64_t number)
     while (self->durable < number) {
         s_block_t *block = s_block (self, ++self->durable);
         self->waiting -= block->size;
-        self->memory += block->size;
+        s_cache (self, self->durable, block->unfinished > 0);
         if (block->next_id > self->durable_id)
             self->durable_id = block->next_id;
-        if (!s_is_worth_memory (self, block))
+        if (!s_is_worth_memory (self, block) || block->size > self->memory_max)
             s_forget (self, block);
     }
     s_evict (self, 0);
@@ -459,7 +530,7 @@ journal_load (journal_t *self, uint64_t number, stint_bytes_t block)
     s_block_t *loaded = s_block (self, number);
     loaded->memory = s_memory_new (block.size);
     memcpy (loaded->memory->data, block.data, block.size);
-    self->memory += block.size;
+    s_cache (self, number, false);
     s_evict (self, number);
     return NULL;
 }
@@ -675,7 +746,7 @@ journal_trim (journal_t *self)
     self->move_count -= ready;
     while (self->first <= number) {
         s_block_t *block = s_block (self, self->first);
-        assert (block->live == 0);
+        assert (block->live == 0 && block->unfinished == 0);
         s_forget (self, block);
         self->bytes -= block->size;
         self->weight -= s_weight (block->size);

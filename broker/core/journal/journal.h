@@ -111,6 +111,11 @@ void journal_hold_cold (journal_t *self, uint64_t number, uint32_t size);
 void journal_drop_cold (journal_t *self, uint64_t number, uint32_t size);
 void journal_evict_cold (journal_t *self);
 
+//  Counts one more, or one less, unfinished task whose payload lies in a block. The cache
+//  prefers such blocks. journal_unfinished returns the count.
+void journal_count_unfinished (journal_t *self, uint64_t number, bool more);
+uint32_t journal_unfinished (const journal_t *self, uint64_t number);
+
 //  Returns the bytes at a place in the journal, or null data when the block is not in
 //  memory. The bytes are valid until the next journal_durable, or while the caller holds
 //  the memory of the block.

@@ -37,12 +37,6 @@ task_may (uint8_t from, uint8_t to)
     return (s_may [from] & 1u << to) != 0;
 }
 
-bool
-task_ended (uint8_t state)
-{
-    return state >= STINT_DONE && state <= STINT_CANCELLED;
-}
-
 void
 tasks_init (tasks_t *self, uint32_t capacity)
 {

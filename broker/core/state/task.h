@@ -165,6 +165,10 @@ uint64_t tasks_skip (const tasks_t *self, uint64_t id, uint64_t end);
 bool task_may (uint8_t from, uint8_t to);
 
 //  Returns true for the states done, dead and cancelled.
-bool task_ended (uint8_t state);
+static inline bool
+task_ended (uint8_t state)
+{
+    return state >= STINT_DONE && state <= STINT_CANCELLED;
+}
 
 #endif

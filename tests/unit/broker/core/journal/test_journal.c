@@ -194,11 +194,49 @@ Test (journal, bytes_are_there_from_the_open_block_to_the_durable_one)
     cr_assert_eq (journal_bytes (s_journal, place).data [0], 'x');
 }
 
-Test (journal, the_newest_durable_blocks_leave_memory_first)
+//  Like s_block, for the payload of an unfinished task.
+
+static journal_place_t
+s_payload (size_t size)
+{
+    journal_place_t place = s_write (size, 'x');
+    journal_count_unfinished (s_journal, place.block, true);
+    s_seal (place.block);
+    journal_durable (s_journal, place.block);
+    return place;
+}
+
+Test (journal, the_blocks_of_ended_tasks_leave_memory_before_those_of_a_backlog)
+{
+    journal_place_t results [] = {s_block (300000), s_block (300000), s_block (300000)};
+    journal_place_t first = s_payload (300000), second = s_payload (300000);
+    cr_assert (journal_bytes (s_journal, first).data);
+    cr_assert (journal_bytes (s_journal, second).data);
+    cr_assert_null (journal_bytes (s_journal, results [1]).data);
+    cr_assert (journal_bytes (s_journal, results [2]).data);
+
+    journal_count_unfinished (s_journal, first.block, false);
+    s_payload (300000);
+    journal_place_t last = s_payload (300000);
+    cr_assert_null (journal_bytes (s_journal, first).data);
+    cr_assert (journal_bytes (s_journal, last).data);
+}
+
+Test (journal, a_backlog_leaves_an_eighth_of_the_memory_to_results)
+{
+    for (int count = 0; count < 30; count++)
+        s_payload (50000);
+    journal_place_t results [] = {s_block (50000), s_block (50000), s_block (50000)};
+    cr_assert_null (journal_bytes (s_journal, results [0]).data);
+    cr_assert (journal_bytes (s_journal, results [1]).data);
+    cr_assert (journal_bytes (s_journal, results [2]).data);
+}
+
+Test (journal, the_newest_blocks_of_a_backlog_leave_memory_first)
 {
     journal_place_t places [5];
     for (size_t index = 0; index < 5; index++)
-        places [index] = s_block (300000);
+        places [index] = s_payload (300000);
     cr_assert (journal_bytes (s_journal, places [0]).data);
     cr_assert (journal_bytes (s_journal, places [2]).data);
     cr_assert_null (journal_bytes (s_journal, places [3]).data);
@@ -213,6 +251,7 @@ Test (journal, a_block_comes_back_into_memory_and_others_leave)
     journal_place_t places [5];
     for (size_t index = 0; index < 5; index++) {
         places [index] = s_write (300000, (char) ('a' + index));
+        journal_count_unfinished (s_journal, index + 1, true);
         block = s_seal (index + 1);
         if (index == 4) {
             copy = malloc (block.size);
