@@ -27,6 +27,7 @@
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quarantine.h"
 #include "broker/core/policy/quota_left.h"
+#include "broker/core/policy/retention.h"
 #include "broker/core/policy/revoke.h"
 #include "broker/core/policy/room.h"
 #include "broker/core/policy/schedule.h"
@@ -146,8 +147,10 @@ core_set_defaults (core_t *self, const record_settings_t *defaults)
 {
     self->groups.defaults = *defaults;
     for (uint32_t slot = 1; slot <= self->groups.groups.used; slot++) {
-        if (row_group (self, slot)->used)
-            groups_update_lanes (&self->groups, slot);
+        if (!row_group (self, slot)->used)
+            continue;
+        groups_update_lanes (&self->groups, slot);
+        groups_sweep_at (&self->groups, slot, 0);
     }
 }
 
@@ -327,6 +330,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     roster_await (&self->roster, true);
     self->awaiting = self->roster.awaited > 0;
     dependency_recovered (self);
+    retention_recovered (self);
     function_count_recovered (self);
     journal_start (self->journal, epoch);
     journal_mark (self->journal, now, self->next_id, self->batches.next_id);
@@ -667,7 +671,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
         charge_sweep (self, now);
         revoke_sweep (self, now);
         full_tables_sweep (self, now);
-        if (core_sweep (self, now))
+        if (retention_sweep (self, now))
             more = true;
         else {
             quota_left_count (self, now);

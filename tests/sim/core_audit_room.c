@@ -71,6 +71,7 @@ core_audit_ages (const core_t *core)
     PASS (s_audit_unfinished (core));
     PASS (s_audit_batches (core));
     AUDIT (core->groups.ages.count == core->groups.groups.count);
+    AUDIT (core->groups.sweeps.count == core->groups.groups.count);
     AUDIT (producers->idle.count + producers->left.count == producers->producers.count);
     for (uint32_t slot = producers->left.head; slot;
          slot = producers->producers.pool [slot].idle_node.next)

@@ -49,6 +49,8 @@ s_link_ended (core_t *core, uint32_t slot)
         task_dues_remove (&core->tasks.dues, pool, slot);
     task->due = 0;
     task->kept_for = 0;
+    if (dead || (task->batch ? group->results.count : group->ended.count) == 0)
+        groups_sweep_at (&core->groups, task->group, 0);
     if (task->batch) {
         task_list_append (&group->results, pool, slot);
         return;

@@ -76,10 +76,6 @@ bool core_abort (core_t *core, int64_t now, effects_t *out);
 bool core_run_schedules (core_t *core, int64_t now);
 int64_t core_schedule_at (const core_t *core);
 
-//  Deletes ended tasks and silent producers whose retention is over, some at a time.
-//  Returns true when more remain.
-bool core_sweep (core_t *core, int64_t now);
-
 //  Returns an error message when a broker of the cluster could not read the metadata of
 //  tasks, otherwise null. Valid until the next call.
 const char *core_refuse_meta (core_t *core);

@@ -1,18 +1,13 @@
-//  core_group: the command GROUP, and the deletion of items whose retention is over
+//  core_group: the command GROUP
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/apply/apply.h"
 #include "broker/core/commands/core_events.h"
 #include "broker/core/history/policy_messages.h"
 #include "broker/core/journal/word.h"
-#include "broker/core/policy/dependency.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/room.h"
-#include "broker/core/policy/undecided.h"
 #include "broker/core/policy/unique_key.h"
-
-#define LOOKS_MAX 4096  //  Most ended tasks of a list checked in one sweep
-#define DROPS_MAX 256   //  Most tasks of a list deleted in one sweep
 
 //  Most bytes of the records of `describe` besides the description: the group and its
 //  events.
@@ -272,89 +267,6 @@ core_on_group (core_t *core, int64_t now, stint_message_t *message, effects_t *o
     else
         effects_refuse (out, STINT_ERROR_UNKNOWN_OPERATION,
                         "o is \"set\", \"describe\" or \"remove\"");
-}
-
-//  ---------------------------------------------------------------------------------
-//  Deletion of old items
-
-//  Returns true while an ended task must be kept, because another task or a batch needs its
-//  result, or because it is undecided.
-
-static bool
-s_is_kept (const core_t *core, int64_t now, const task_t *task)
-{
-    const batch_t *batch = row_batch (core, task->batch);
-    return dependency_keeps (core, task) || undecided_is (core, task)
-           || (batch->flags & BATCH_KEEPS
-               && batch_keeps (batch, now,
-                               groups_settings (&core->groups, batch->group).keep_results));
-}
-
-//  Deletes the ended tasks in a list whose retention time is over, and also the oldest
-//  tasks while the list has more than `most`. A task whose result is still needed moves to
-//  the end of the list, and is checked again when it is the first, at most once in each
-//  sweep.
-
-static bool
-s_sweep_list (core_t *core, int64_t now, group_t *group, task_list_t *list, uint64_t most)
-{
-    task_t *tasks = core->tasks.tasks.pool;
-    uint32_t looks = list->count < LOOKS_MAX ? list->count : LOOKS_MAX;
-    uint32_t drops = 0;
-    for (; looks > 0 && drops < DROPS_MAX; looks--) {
-        uint32_t task = list->head;
-        bool many = room_kept_until (core, &tasks [task]) > now;
-        if (many && list->count <= most)
-            return false;
-        if (s_is_kept (core, now, &tasks [task])) {
-            task_list_rotate (list, tasks, task);
-            continue;
-        }
-        apply_now (core, &RECORD (DROPPED, .id = tasks [task].id).head);
-        group->forgotten += many;
-        core->totals.forgotten += many;
-        drops++;
-    }
-    return drops > 0;
-}
-
-//  Deletes ended tasks of a group whose retention time is over. Before dead tasks in excess
-//  of max_dead are deleted, the clients that wait for the end of these tasks are notified.
-
-static bool
-s_sweep_group (core_t *core, int64_t now, uint32_t slot)
-{
-    group_t *group = row_group (core, slot);
-    uint64_t most = groups_settings (&core->groups, slot).max_dead;
-    bool many = most > 0 && group->dead.count > most;
-    bool waits = many && core->told.head;
-    bool more = s_sweep_list (core, now, group, &group->ended, UINT64_MAX);
-    more |= s_sweep_list (core, now, group, &group->results, UINT64_MAX);
-    more |=
-        s_sweep_list (core, now, group, &group->dead, many && !waits ? most : UINT64_MAX);
-    return more || waits;
-}
-
-bool
-core_sweep (core_t *core, int64_t now)
-{
-    bool more = false;
-    for (uint32_t count = 0; count < 64 && count < core->groups.groups.used; count++) {
-        core->sweep_group = core->sweep_group % core->groups.groups.used + 1;
-        if (row_group (core, core->sweep_group)->used)
-            more |= s_sweep_group (core, now, core->sweep_group);
-    }
-    const producers_t *producers = &core->producers;
-    for (int count = 0; count < 512; count++) {
-        uint32_t slot = count & 1 ? producers->left.head : producers->idle.head;
-        const producer_t *producer = &producers->producers.pool [slot];
-        //  The time without a broker does not count: the producer could not push then
-        if (!slot || producer->at + CORE_PRODUCER_IDLE_MS > now
-            || core->started_at + CORE_PRODUCER_IDLE_MS > now)
-            continue;
-        apply_now (core, &RECORD (PRODUCER_GONE, .producer = producer->id).head);
-    }
-    return more;
 }
 
 uint32_t

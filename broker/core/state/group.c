@@ -28,6 +28,7 @@ groups_clear (groups_t *self)
     kinds_clear (&self->kinds);
     needs_clear (&self->needs);
     prefers_clear (&self->prefers);
+    free (self->sweeps.slots);
     free (self->dry.slots);
     free (self->dry_keys.slots);
 }
@@ -67,6 +68,7 @@ groups_ensure (groups_t *self, uint32_t slot)
     pool [slot] = (group_t){.used = true};
     pool [slot].rated = self->defaults.rate > 0 || self->defaults.key_rate > 0;
     group_ages_append (&self->ages, pool, slot);
+    group_sweeps_push (&self->sweeps, pool, slot);
     lanes_open (&self->lanes, &pool [slot].lanes, slot, TERMS_PRIORITY - 1, 0, 0);
 }
 
@@ -118,11 +120,23 @@ groups_remove (groups_t *self, uint32_t slot)
     group_kept_set (&self->kept, self->groups.pool, slot, false);
     group_runs_set (&self->runnable, self->groups.pool, slot, false);
     group_ages_remove (&self->ages, self->groups.pool, slot);
+    group_sweeps_remove (&self->sweeps, self->groups.pool, slot);
     if (group->bucket.dry)
         group_dry_remove (&self->dry, self->groups.pool, slot);
     lanes_close (&self->lanes, &group->lanes, group->lanes.own [TERMS_PRIORITY - 1]);
     needs_forget (&self->needs, slot);
     group_pool_remove (&self->groups, slot);
+}
+
+void
+groups_sweep_at (groups_t *self, uint32_t slot, int64_t at)
+{
+    group_t *pool = self->groups.pool;
+    if (pool [slot].sweep_at == at)
+        return;
+    group_sweeps_remove (&self->sweeps, pool, slot);
+    pool [slot].sweep_at = at;
+    group_sweeps_push (&self->sweeps, pool, slot);
 }
 
 uint32_t

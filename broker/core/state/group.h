@@ -37,6 +37,8 @@ typedef struct {
     task_list_t dead;       //  Dead tasks without a batch, in order of their end
     task_list_t ended;      //  Other ended tasks without a batch, in order of their end
     task_list_t results;    //  Ended tasks of batches, in order of their end
+    uint32_t sweep_place;   //  Index in the heap of groups by `sweep_at`
+    int64_t sweep_at;       //  No ended task is due for deletion before this time
     stint_list_t batches;   //  Batches of the group
     stint_node_t age_node;  //  Link in the list of all groups, by last use
     uint32_t counts [TASK_STATES];  //  Tasks by state
@@ -98,6 +100,7 @@ STINT_LIST_DEFINE (group_ages, group_t, age_node);
 STINT_INDEX_DEFINE (group_index, group_t, key, stint_index_mix);
 STINT_POOL_DEFINE (group_pool, group_t);
 STINT_HEAP_DEFINE (group_dry, group_t, bucket.wake, bucket.place);
+STINT_HEAP_DEFINE (group_sweeps, group_t, sweep_at, sweep_place);
 
 typedef struct {
     group_pool_t groups;         //  All groups; the slot is the number in the journal
@@ -108,6 +111,7 @@ typedef struct {
     group_suspects_t suspected;  //  Groups with suspects: see quarantine.h
     group_holds_t holding;       //  Groups that hold workers back: see breaker.h
     group_ages_t ages;           //  All groups, the least recently used first
+    group_sweeps_t sweeps;       //  All groups, by `sweep_at`: see retention.h
     lanes_t lanes;               //  Lanes of all groups
     kinds_t kinds;               //  Kinds of tasks of all groups
     needs_t needs;               //  Needs of tasks of all groups
@@ -149,6 +153,10 @@ void groups_describe (const groups_t *self, uint32_t slot, record_group_t *recor
 
 //  Deletes a group without tasks.
 void groups_remove (groups_t *self, uint32_t slot);
+
+//  Sets the time at which the ended tasks of a group are checked next; 0: in the next
+//  sweep.
+void groups_sweep_at (groups_t *self, uint32_t slot, int64_t at);
 
 //  Returns how many tasks the group has, ended ones included.
 uint32_t group_held (const group_t *self);

@@ -351,6 +351,7 @@ groups_set (groups_t *self, uint32_t slot, const record_settings_t *settings)
                 && own->key_rate == settings->key_rate
                 && own->key_burst == settings->key_burst;
     *own = *settings;
+    groups_sweep_at (self, slot, 0);
     if (same)
         groups_renew_rated (self, slot);
     else

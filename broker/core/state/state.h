@@ -199,7 +199,6 @@ struct core {
                            //  number
     uint64_t chance;       //  State of the random numbers
     int64_t swept_at;      //  Last search for expired items
-    uint32_t sweep_group;  //  Group at which the next search begins
     int64_t suspects_at;   //  Last check of suspects that wait too long
     task_notes_t notes;    //  Progress of running attempts
     task_uses_t uses;      //  Processor and memory of running attempts
