@@ -106,6 +106,7 @@ core_destroy (core_t **self_p)
         return;
     tasks_clear (&self->tasks);
     groups_clear (&self->groups);
+    ranking_clear (&self->ranking);
     batches_clear (&self->batches);
     producers_clear (&self->producers);
     roster_pool_clear (&self->roster.workers);

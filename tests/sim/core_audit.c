@@ -501,8 +501,11 @@ s_audit_group (const core_t *core, uint32_t slot)
     const task_t *tasks = core->tasks.tasks.pool;
     s_sum_t sum = {0};
     uint32_t dead = 0;
+    uint64_t unfinished_bytes = 0;
     for (uint32_t task = 1; task <= core->tasks.tasks.used; task++) {
         if (tasks [task].id && tasks [task].group == slot) {
+            unfinished_bytes +=
+                task_ended (tasks [task].state) ? 0 : tasks [task].payload.size;
             sum.counts [tasks [task].state]++;
             dead += tasks [task].state == STINT_DEAD && !tasks [task].batch;
             sum.bytes += task_counted_bytes (&tasks [task]);
@@ -511,7 +514,7 @@ s_audit_group (const core_t *core, uint32_t slot)
     for (size_t state = 0; state < TASK_STATES; state++)
         AUDIT (sum.counts [state] == group->counts [state]);
     AUDIT (sum.bytes + core_audit_steps_bytes (core, slot) == group->bytes);
-    AUDIT (dead == group->dead.count);
+    AUDIT (dead == group->dead.count && unfinished_bytes == group->unfinished_bytes);
     AUDIT (group->ended.count + group->dead.count + group->results.count
            == group->counts [STINT_DONE] + group->counts [STINT_DEAD]
                   + group->counts [STINT_CANCELLED]);

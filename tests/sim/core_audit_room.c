@@ -3,26 +3,6 @@
 
 #include "tests/sim/core_audit.h"
 
-//  Ended tasks without a batch are in lists, one for dead tasks and one for all others,
-//  from which the core deletes the oldest first. Checks that no ended task is missing in
-//  these lists.
-
-static const char *
-s_audit_tasks (const core_t *core)
-{
-    const task_t *tasks = core->tasks.tasks.pool;
-    uint32_t dead = 0, others = 0;
-    for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
-        if (!tasks [slot].id || !task_ended (tasks [slot].state) || tasks [slot].batch)
-            continue;
-        AUDIT (task_aging_linked (tasks, slot));
-        dead += tasks [slot].state == STINT_DEAD;
-        others += tasks [slot].state != STINT_DEAD;
-    }
-    AUDIT (dead == core->tasks.dead.count && others == core->tasks.done.count);
-    return NULL;
-}
-
 //  The journal counts for each block the unfinished tasks whose payloads it has.
 
 static const char *
@@ -67,7 +47,6 @@ const char *
 core_audit_ages (const core_t *core)
 {
     const producers_t *producers = &core->producers;
-    PASS (s_audit_tasks (core));
     PASS (s_audit_unfinished (core));
     PASS (s_audit_batches (core));
     AUDIT (core->groups.ages.count == core->groups.groups.count);

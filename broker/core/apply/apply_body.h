@@ -44,6 +44,8 @@ body_count_unfinished (core_t *core, const task_t *task, bool more)
     if (!task->payload.block)
         return;
     journal_count_unfinished (core->journal, task->payload.block, more);
+    uint64_t bytes = more ? task->payload.size : -(uint64_t) task->payload.size;
+    row_group (core, task->group)->unfinished_bytes += bytes;
 }
 
 //  Remembers the payload of a RECORD_BODY for the next record. Returns null, or an error

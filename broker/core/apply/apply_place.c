@@ -35,46 +35,39 @@ s_is_held (const core_t *core, const task_t *task)
            && depends_blocks (&core->depends, depends_find (&core->depends, task->id));
 }
 
-//  Puts an ended task on the list of ended tasks of its group. An ended task without a
-//  batch also goes on the list for all groups.
+//  Returns the list of its group that has an ended task.
+
+static task_list_t *
+s_ended_list (const core_t *core, const task_t *task)
+{
+    group_t *group = row_group (core, task->group);
+    if (task->batch)
+        return &group->results;
+    return task->state == STINT_DEAD ? &group->dead : &group->ended;
+}
 
 static void
 s_link_ended (core_t *core, uint32_t slot)
 {
     task_t *task = row_task (core, slot);
     task_t *pool = core->tasks.tasks.pool;
-    group_t *group = row_group (core, task->group);
-    bool dead = task->state == STINT_DEAD;
+    task_list_t *list = s_ended_list (core, task);
     if (task->due)
         task_dues_remove (&core->tasks.dues, pool, slot);
     task->due = 0;
     task->kept_for = 0;
-    if (dead || (task->batch ? group->results.count : group->ended.count) == 0)
+    if (task->state == STINT_DEAD || list->count == 0)
         groups_sweep_at (&core->groups, task->group, 0);
-    if (task->batch) {
-        task_list_append (&group->results, pool, slot);
-        return;
-    }
-    task_list_append (dead ? &group->dead : &group->ended, pool, slot);
-    task_aging_append (dead ? &core->tasks.dead : &core->tasks.done, pool, slot);
+    task_list_append (list, pool, slot);
 }
 
 static void
 s_unlink_ended (core_t *core, uint32_t slot)
 {
     task_t *task = row_task (core, slot);
-    task_t *pool = core->tasks.tasks.pool;
-    group_t *group = row_group (core, task->group);
-    bool dead = task->state == STINT_DEAD;
-    if (dead)
+    if (task->state == STINT_DEAD)
         reasons_take (&core->reasons, slot);
-    if (task->batch)
-        task_list_remove (&group->results, pool, slot);
-    else {
-        task_list_remove (dead ? &group->dead : &group->ended, pool, slot);
-        task_aging_remove (dead ? &core->tasks.dead : &core->tasks.done, pool, slot);
-    }
-    task->due = 0;
+    task_list_remove (s_ended_list (core, task), core->tasks.tasks.pool, slot);
     task->due_place = 0;
 }
 

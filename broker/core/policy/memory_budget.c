@@ -114,6 +114,12 @@ memory_budget_evicts (const core_t *core)
     return most > 0 && s_needed (core) > s_above (s_evicts_at (most), core->memory.surplus);
 }
 
+ranking_by_t
+memory_budget_ranks_by (const core_t *core)
+{
+    return s_is_ephemeral (core) ? RANKING_BYTES : RANKING_TASKS;
+}
+
 uint64_t
 memory_budget_for_records (const core_t *core)
 {

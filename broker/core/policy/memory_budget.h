@@ -18,6 +18,7 @@
 #ifndef BROKER_MEMORY_BUDGET_H
 #define BROKER_MEMORY_BUDGET_H
 
+#include "broker/core/state/ranking.h"
 #include "broker/core/state/state_limits.h"
 
 #define MEMORY_BASE ((uint64_t) 16 << 20)   //  Memory of an idle broker, with a margin
@@ -61,6 +62,9 @@ memory_level_t memory_budget_level (const core_t *core);
 
 //  Returns true when ended tasks should be evicted.
 bool memory_budget_evicts (const core_t *core);
+
+//  Returns what takes the memory: tasks, or without a store their bytes.
+ranking_by_t memory_budget_ranks_by (const core_t *core);
 
 //  Returns true if a table whose old entries can be evicted, and that takes `bytes` bytes,
 //  has more than its share of the budget.

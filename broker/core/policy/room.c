@@ -8,6 +8,7 @@
 #include "broker/core/policy/memory_budget.h"
 #include "broker/core/policy/session_end.h"
 #include "broker/core/policy/undecided.h"
+#include "broker/core/policy/victim.h"
 #include "broker/core/state/group_rates.h"
 #include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
@@ -96,27 +97,19 @@ s_evict_task (core_t *core, uint32_t slot)
     apply_now (core, &RECORD (DROPPED, .id = task->id).head);
 }
 
-//  Returns the oldest ended task without a batch that can be deleted, or 0. Searches one
-//  group, or all groups when `group` is 0, either for dead tasks or for done and cancelled
-//  ones.
+//  Returns the oldest task that can be deleted in a list of tasks without a batch, or 0.
 
 static uint32_t
-s_find_single (core_t *core, int64_t now, uint32_t group, bool dead)
+s_find_single (core_t *core, int64_t now, task_list_t *list)
 {
     task_t *tasks = core->tasks.tasks.pool;
-    group_t *own = row_group (core, group);
-    task_list_t *list = dead ? &own->dead : &own->ended;
-    task_aging_t *all = dead ? &core->tasks.dead : &core->tasks.done;
-    for (int looks = 0; looks < ROOM_LOOKS; looks++) {
-        uint32_t slot = group ? list->head : all->head;
-        if (!slot || now < room_ended_at (core, &tasks [slot]) + ROOM_FRESH_MS)
+    for (uint32_t looks = 0; looks < ROOM_LOOKS && looks < list->count; looks++) {
+        uint32_t slot = list->head;
+        if (now < room_ended_at (core, &tasks [slot]) + ROOM_FRESH_MS)
             return 0;
         if (s_is_free (core, &tasks [slot]))
             return slot;
-        if (group)
-            task_list_rotate (list, tasks, slot);
-        else
-            task_aging_rotate (all, tasks, slot);
+        task_list_rotate (list, tasks, slot);
     }
     return 0;
 }
@@ -134,35 +127,71 @@ s_result_of (const core_t *core, int64_t now, uint32_t slot)
     return s_is_free (core, row_task (core, task)) ? task : 0;
 }
 
+//  Searches the batches of a group for a task of this group, or also of `others`.
+
 static uint32_t
-s_find_result (core_t *core, int64_t now, uint32_t group)
+s_find_result (core_t *core, int64_t now, uint32_t group, bool others)
 {
-    batch_t *batches = core->batches.batches.pool;
     batch_siblings_t *own = &row_group (core, group)->batches;
-    for (int looks = 0; looks < ROOM_LOOKS; looks++) {
-        uint32_t slot = group ? own->head : core->batches.full.head;
-        uint32_t task = slot ? s_result_of (core, now, slot) : 0;
-        if (!slot || (task && (!group || row_task (core, task)->group == group)))
+    for (uint32_t looks = 0; looks < ROOM_LOOKS && looks < own->count; looks++) {
+        uint32_t task = s_result_of (core, now, own->head);
+        if (task && (others || row_task (core, task)->group == group))
             return task;
-        if (group)
-            batch_siblings_rotate (own, batches, slot);
-        else
-            batch_ages_rotate (&core->batches.full, batches, slot);
+        batch_siblings_rotate (own, core->batches.batches.pool, own->head);
     }
     return 0;
 }
 
-static bool
-s_evict_oldest (core_t *core, int64_t now, uint32_t group)
+//  Returns a task of a group in the batch of another group, as children are; or 0.
+
+static uint32_t
+s_find_guest (const core_t *core, int64_t now, const group_t *group)
 {
-    uint32_t slot = s_find_single (core, now, group, false);
-    if (!slot)
-        slot = s_find_result (core, now, group);
-    if (!slot)
-        slot = s_find_single (core, now, group, true);
-    if (slot)
-        s_evict_task (core, slot);
-    return slot != 0;
+    uint32_t slot = group->results.head;
+    for (int looks = 0; slot && looks < ROOM_LOOKS; looks++) {
+        const task_t *task = row_task (core, slot);
+        if (!room_is_wanted (core, now, row_batch (core, task->batch))
+            && s_is_free (core, task))
+            return slot;
+        slot = task->node.next;
+    }
+    return 0;
+}
+
+//  Finds the task that a group gives up at a limit of the broker: see victim_find_fn.
+
+static uint32_t
+s_find_in_victim (core_t *core, int64_t now, uint32_t slot, bool dead)
+{
+    group_t *group = row_group (core, slot);
+    uint32_t task = s_find_single (core, now, dead ? &group->dead : &group->ended);
+    if (task || dead)
+        return task;
+    task = s_find_result (core, now, slot, true);
+    return task ? task : s_find_guest (core, now, group);
+}
+
+static bool
+s_evict_for_broker (core_t *core, int64_t now, ranking_by_t by)
+{
+    uint32_t task = victim_choose (core, now, by, s_find_in_victim);
+    if (task)
+        s_evict_task (core, task);
+    return task != 0;
+}
+
+static bool
+s_evict_for_group (core_t *core, int64_t now, uint32_t slot)
+{
+    group_t *group = row_group (core, slot);
+    uint32_t task = s_find_single (core, now, &group->ended);
+    if (!task)
+        task = s_find_result (core, now, slot, false);
+    if (!task)
+        task = s_find_single (core, now, &group->dead);
+    if (task)
+        s_evict_task (core, task);
+    return task != 0;
 }
 
 static void
@@ -180,7 +209,7 @@ s_evict_producer (core_t *core)
 typedef struct {
     core_t *core;
     int64_t now;
-    uint32_t group;  //  Group whose entries count; 0: entries of all groups
+    uint32_t group;  //  Group whose tasks count; 0: tasks of all groups
     uint32_t batch;  //  The batch of the push, whose results are needed again; 0: none
     uint64_t tasks;  //  Entries that are still missing
     uint64_t bytes;  //  Bytes that are still missing
@@ -200,31 +229,26 @@ s_is_found (s_search_t *self, const task_t *task)
 }
 
 static bool
-s_search_singles (s_search_t *self, bool dead)
+s_search_singles (s_search_t *self, uint32_t slot)
 {
     const core_t *core = self->core;
     const task_t *tasks = core->tasks.tasks.pool;
-    const group_t *own = row_group (core, self->group);
-    uint32_t slot = self->group ? (dead ? own->dead.head : own->ended.head)
-                                : (dead ? core->tasks.dead.head : core->tasks.done.head);
     for (; slot && self->looks > 0; self->looks--) {
         if (self->now < room_ended_at (core, &tasks [slot]) + ROOM_FRESH_MS)
             return false;
         if (s_is_free (core, &tasks [slot]) && s_is_found (self, &tasks [slot]))
             return true;
-        slot = self->group ? tasks [slot].node.next : tasks [slot].aging.next;
+        slot = tasks [slot].node.next;
     }
     return false;
 }
 
 static bool
-s_search_results (s_search_t *self)
+s_search_results (s_search_t *self, uint32_t slot)
 {
     const core_t *core = self->core;
     const batch_t *batches = core->batches.batches.pool;
     const task_t *tasks = core->tasks.tasks.pool;
-    uint32_t slot =
-        self->group ? row_group (core, self->group)->batches.head : core->batches.full.head;
     for (; slot && self->looks > 0; self->looks--) {
         const batch_t *batch = &batches [slot];
         const uint32_t heads [] = {batch->passed.head, batch->outcomes.head};
@@ -241,19 +265,39 @@ s_search_results (s_search_t *self)
                 task = tasks [task].member.next;
             }
         }
-        slot = self->group ? batch->age.sibling.next : batch->age.node.next;
+        slot = batch->age.sibling.next;
     }
     return false;
 }
 
-//  Returns true when enough entries can be deleted to make room for a push.
+static bool
+s_search_group (s_search_t *self, uint32_t slot)
+{
+    const group_t *group = row_group (self->core, slot);
+    return s_search_singles (self, group->ended.head)
+           || s_search_results (self, group->batches.head)
+           || s_search_singles (self, group->dead.head);
+}
+
+//  Returns true when enough entries can be deleted to make room for a push. A search of all
+//  groups begins where the last one has ended.
 
 static bool
 s_may_give (s_search_t search)
 {
+    core_t *core = search.core;
+    uint32_t groups = core->groups.groups.used;
     search.looks = ROOM_TASKS + ROOM_LOOKS;
-    return (search.tasks == 0 && search.bytes == 0) || s_search_singles (&search, false)
-           || s_search_results (&search) || s_search_singles (&search, true);
+    if (search.tasks == 0 && search.bytes == 0)
+        return true;
+    if (search.group)
+        return s_search_group (&search, search.group);
+    for (uint32_t count = 0; count < groups && search.looks > 0; count++) {
+        if (s_search_group (&search, core->giver % groups + 1))
+            return true;
+        core->giver = (core->giver + 1) % groups;
+    }
+    return false;
 }
 
 static uint64_t
@@ -333,7 +377,7 @@ room_make_memory (core_t *core, int64_t now)
     for (int evicted = 0; evicted < ROOM_TASKS; evicted++) {
         if (!memory_budget_evicts (core))
             return false;
-        if (!s_evict_oldest (core, now, 0)) {
+        if (!s_evict_for_broker (core, now, memory_budget_ranks_by (core))) {
             core->memory.evict_at = now + MEMORY_RETRY_MS;
             return false;
         }
@@ -350,8 +394,10 @@ room_make (core_t *core, int64_t now, uint32_t slot)
         bool own = slot
                    && (group_held (group) > settings.max_tasks
                        || group->bytes > settings.max_bytes);
-        if ((!own && core->tasks.tasks.count <= core->limits.tasks)
-            || !s_evict_oldest (core, now, own ? slot : 0))
+        if (!own && core->tasks.tasks.count <= core->limits.tasks)
+            break;
+        if (own ? !s_evict_for_group (core, now, slot)
+                : !s_evict_for_broker (core, now, RANKING_TASKS))
             break;
     }
     uint32_t producers = core->producers.producers.count;
@@ -478,7 +524,7 @@ s_is_used (const core_t *core, int64_t now, uint32_t slot)
 {
     static const record_settings_t none;
     const group_t *group = row_group (core, slot);
-    uint32_t ended = group->ended.count + group->dead.count + group->results.count;
+    uint32_t ended = group_ended (group);
     return group->subscribers > 0 || group->takes.count > 0 || group_held (group) > ended
            || !record_settings_equal (&group->settings, &none) || group->version
            || core->reserved.groups [slot] > 0
@@ -492,8 +538,7 @@ s_may_clear (const core_t *core, int64_t now, const group_t *group)
 {
     const batch_t *batches = core->batches.batches.pool;
     const task_t *tasks = core->tasks.tasks.pool;
-    if (group->ended.count + group->dead.count + group->results.count > GROUP_TASKS
-        || group->batches.count > GROUP_BATCHES)
+    if (group_ended (group) > GROUP_TASKS || group->batches.count > GROUP_BATCHES)
         return false;
     for (uint32_t slot = group->batches.head; slot;
          slot = batches [slot].age.sibling.next) {

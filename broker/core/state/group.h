@@ -43,6 +43,7 @@ typedef struct {
     stint_node_t age_node;  //  Link in the list of all groups, by last use
     uint32_t counts [TASK_STATES];  //  Tasks by state
     uint64_t bytes;                 //  Bytes of all payloads and results
+    uint64_t unfinished_bytes;      //  Those of the payloads of unfinished tasks
     stint_list_t waiting;           //  Subscriptions of workers with free slots
     stint_list_t takes;             //  Waiting takes, oldest first: see leases/state.h
     uint64_t asked;                 //  Tasks that these takes ask for
@@ -160,6 +161,13 @@ void groups_sweep_at (groups_t *self, uint32_t slot, int64_t at);
 
 //  Returns how many tasks the group has, ended ones included.
 uint32_t group_held (const group_t *self);
+
+//  Returns how many ended tasks the group has.
+static inline uint32_t
+group_ended (const group_t *self)
+{
+    return self->ended.count + self->dead.count + self->results.count;
+}
 
 //  Returns how many ready tasks of the group wait for a worker.
 static inline uint32_t

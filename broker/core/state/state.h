@@ -20,6 +20,7 @@
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/news.h"
 #include "broker/core/state/producer.h"
+#include "broker/core/state/ranking.h"
 #include "broker/core/state/reason.h"
 #include "broker/core/state/reserved_key.h"
 #include "broker/core/state/revoked.h"
@@ -175,6 +176,8 @@ struct core {
     void *fetch_argument;     //  Last argument of `fetch` and `peek`
     disk_space_t disk;        //  Free space of the engine
     memory_use_t memory;      //  Use of the memory budget
+    ranking_t ranking;        //  Groups by the use of their ended tasks
+    uint32_t giver;           //  Group at which the next search for evictable tasks begins
     state_limits_t limits;    //  Configured limits
     sessions_t sessions;      //  Connected peers
     pools_t pools;            //  Peers that start workers

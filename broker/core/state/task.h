@@ -62,10 +62,7 @@ typedef struct {
         uint32_t kept_for;   //  Retention of an ended task, in units of TASK_KEPT_MS; 0:
                              //  not known
     };
-    union {
-        int64_t due;         //  When the task expires or misses its deadline; 0: never
-        stint_node_t aging;  //  Link in the list of ended tasks without a batch
-    };
+    int64_t due;  //  When the task expires or misses its deadline; 0: never
 } task_t;
 
 #define TASK_KEPT_MS 10
@@ -90,7 +87,6 @@ _Static_assert(sizeof (task_t) <= 120, "a held task takes 128 bytes with a full 
 
 STINT_LIST_DEFINE (task_list, task_t, node);
 STINT_LIST_DEFINE (task_members, task_t, member);
-STINT_LIST_DEFINE (task_aging, task_t, aging);
 STINT_HEAP_DEFINE (task_delays, task_t, until, node.next);
 STINT_HEAP_DEFINE (task_dues, task_t, due, due_place);
 STINT_HEAP_DEFINE (task_again, task_t, id, node.next);
@@ -113,11 +109,9 @@ typedef struct {
     task_index_t index;    //  Tasks by number
     task_delays_t delays;  //  Delayed tasks, by `until`
     task_dues_t dues;      //  Tasks that expire or have a deadline, by `due`
-    task_aging_t done;  //  Done and cancelled tasks without a batch, in order of their end
-    task_aging_t dead;  //  Dead tasks without a batch, in order of their end
-    uint32_t guess;     //  Slot of the task that is probably looked up next
-    uint32_t *spans;    //  Number of tasks in each span of numbers; distant spans share a
-                        //  counter
+    uint32_t guess;        //  Slot of the task that is probably looked up next
+    uint32_t *spans;  //  Number of tasks in each span of numbers; distant spans share a
+                      //  counter
     task_section_t *sections;  //  Sections that had tasks, in ascending order
     size_t section_count;      //  Number of these sections
 } tasks_t;
