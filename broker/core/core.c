@@ -664,6 +664,7 @@ core_run (core_t *self, int64_t now, effects_t *out)
         || self->producers.producers.count > self->limits.producers)
         room_make (self, now, 0);
     more |= room_make_memory (self, now);
+    more |= room_make_bytes (self, now);
     more |= grant_run (self, now, out);
     more |= unique_key_sweep (self, now);
     more |= recap_evict (self, now);

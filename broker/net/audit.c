@@ -40,8 +40,9 @@ s_tell_evicted (audit_t *self, const core_t *core, int64_t now)
     const char *advice =
         memory_budget_level (core) == MEMORY_EVICTS
             ? "give the broker more memory, or shorten keep_results of the groups"
-        : tasks > 0   ? "raise limits/tasks, or max_tasks and max_bytes of the "
-                        "groups; or shorten their keep_results"
+        : tasks > 0
+            ? "raise limits/tasks or store/size_max, or max_tasks and max_bytes of the "
+              "groups; or shorten their keep_results"
         : batches > 0 ? "raise limits/batches or the memory budget"
         : groups > 0
             ? "raise limits/groups"

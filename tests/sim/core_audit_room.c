@@ -9,17 +9,19 @@ static const char *
 s_audit_unfinished (const core_t *core)
 {
     uint64_t open = journal_open (core->journal);
-    uint64_t blocks = journal_totals (core->journal).blocks, wrong = 0;
+    uint64_t blocks = journal_totals (core->journal).blocks, wrong = 0, live = 0;
     uint32_t *counts = stint_make (blocks + 1, sizeof *counts);
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         const task_t *task = row_task (core, slot);
-        if (task->id && !task_ended (task->state) && task->payload.block)
-            counts [open - task->payload.block]++;
+        if (!task->id || task_ended (task->state) || !task->payload.block)
+            continue;
+        counts [open - task->payload.block]++;
+        live += task->payload.size + JOURNAL_OVERHEAD;
     }
     for (uint64_t age = 0; age <= blocks; age++)
         wrong += counts [age] != journal_unfinished (core->journal, open - age);
     free (counts);
-    AUDIT (wrong == 0);
+    AUDIT (wrong == 0 && live == core->store.unfinished);
     return NULL;
 }
 

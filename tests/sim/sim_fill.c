@@ -1,4 +1,4 @@
-//  sim_fill: a world in which results fill a disk that never grows
+//  sim_fill: worlds in which ended tasks fill a disk that never grows, or a limit
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "tests/sim/sim_fill.h"
@@ -17,6 +17,8 @@
 
 #define STANDBY_SEEDS 256  //  For one seed in so many, the full disk is that of a standby
 #define STANDBY_REST (SIM_FILL_REST + 6 * SIM_FILL_SEEDS)  //  The remainder of these seeds
+#define AGED_REST (SIM_FILL_REST + 5 * SIM_FILL_SEEDS)     //  The same for an old broker
+#define AGED_PUSHES 400                                    //  Pushes of its busy group
 
 typedef struct {
     uint64_t fence;    //  Of the only attempt; 0: it has not begun
@@ -77,8 +79,10 @@ s_write_list (stp_command_t command, const stint_item_t *item, uint32_t count)
     stint_write_array_close (&s_out, list, count);
 }
 
-static void
-s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
+//  Returns true if the push is accepted.
+
+static bool
+s_try_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
 {
     stint_wire_begin (&s_out, STP_PUSH);
     stint_wire_number (&s_out, 'r', 1);
@@ -87,19 +91,26 @@ s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
     stint_wire_number (&s_out, 's', self->pushed + 1);
     s_write_list (STP_PUSH, &(stint_item_t){.body = {s_body, size}}, count);
     s_send (self->sim, self->client);
-    self->pushed += count;
-    sim_predict (self->sim, tasks_find (&self->sim->broker.core->tasks, self->pushed), "L9",
-                 "task %lu is refused, although no result is stored", self->pushed);
+    bool accepted = sim_task (self->sim, self->pushed + count) != NULL;
+    self->pushed += accepted ? count : 0;
+    return accepted;
 }
 
-//  Cancels or drops the tasks of the group that runs.
+static void
+s_push (s_fill_t *self, const char *group, uint32_t count, uint32_t size)
+{
+    sim_predict (self->sim, s_try_push (self, group, count, size), "L9",
+                 "task %lu is refused, although no result is stored", self->pushed + 1);
+}
+
+//  Cancels or drops the tasks of a group.
 
 static void
-s_change (s_fill_t *self, stp_command_t command)
+s_change (s_fill_t *self, stp_command_t command, const char *group)
 {
     stint_wire_begin (&s_out, command);
     stint_wire_number (&s_out, 'r', 1);
-    stint_wire_text (&s_out, 'g', "scan");
+    stint_wire_text (&s_out, 'g', group);
     s_send (self->sim, self->client);
 }
 
@@ -281,7 +292,7 @@ s_drop (s_fill_t *self)
     sim_story (sim, "operator", 0,
                "drops results after %u tasks; %lu of %lu bytes are used", done,
                sim->disk.kept, sim->disk.owned);
-    s_change (self, STP_DROP);
+    s_change (self, STP_DROP, "scan");
     uint64_t gate = journal_gate (sim->broker.journal);
     s_settle (self);
     sim_promise (sim, sim->disk.confirmed >= gate, "L9", "a deletion waits for room");
@@ -331,8 +342,8 @@ s_fill_standby (sim_t *sim)
         s_push (&self, "scan", 1, BODY_MAX - s_draw (&self, BODY_MAX / 4));
         s_settle (&self);
     }
-    s_change (&self, STP_CANCEL);
-    s_change (&self, STP_DROP);
+    s_change (&self, STP_CANCEL, "scan");
+    s_change (&self, STP_DROP, "scan");
     s_settle (&self);
 
     uint64_t live = journal_totals (sim->broker.journal).live, blocks = sim->disk.appended;
@@ -345,11 +356,47 @@ s_fill_standby (sim_t *sim)
     sim_promise (sim, !s_standby_is_full (&self), "L9", "a deletion leaves a standby full");
 }
 
+//  Passes many times the limits of the store and of the tasks through a busy group, beside
+//  parked tasks and the one ended task of a quiet group. Unfinished tasks take less than
+//  three quarters of the store, so no refusal may last (storage.md, "The store reaches its
+//  size limit"), and the busy group pays (concepts.md, "Retention").
+
+static void
+s_fill_aged (sim_t *sim)
+{
+    s_fill_t self = {.sim = sim};
+    sim->plan.limits.groups = 3;
+    s_start (&self, STORE_MAX);
+    core_t *core = sim->broker.core;
+    core->limits.tasks = s_draw (&self, 2) ? 100 : core->limits.tasks;
+    s_push (&self, "night", 1, 10);
+    s_change (&self, STP_CANCEL, "night");
+    for (uint32_t count = 10 + s_draw (&self, 17); count > 0; count--)
+        s_push (&self, "idle", 1, STORE_MAX / 40);
+    for (int count = 0; count < AGED_PUSHES; count++) {
+        uint32_t size = s_draw (&self, STORE_MAX / 32);
+        if (!s_try_push (&self, "scan", 1, size)) {
+            s_settle (&self);
+            sim_promise (sim, s_try_push (&self, "scan", 1, size), "L9",
+                         "ended or deleted tasks keep a push of %u bytes out", size);
+        }
+        s_change (&self, STP_CANCEL, "scan");
+        if (count < AGED_PUSHES / 2)
+            s_change (&self, STP_DROP, "scan");
+        s_settle (&self);
+        sim_promise (sim, sim_task (sim, 1), "S29",
+                     "a quiet group has paid for a busy one");
+    }
+    sim_promise (sim, sim_task (sim, self.pushed - 1), "S29", "a recent task was evicted");
+}
+
 void
 sim_fill_live (sim_t *sim)
 {
     if (sim->plan.seed % STANDBY_SEEDS == STANDBY_REST)
         s_fill_standby (sim);
+    else if (sim->plan.seed % STANDBY_SEEDS == AGED_REST)
+        s_fill_aged (sim);
     else
         s_fill_leader (sim);
     const char *fault = core_audit_fault (sim->broker.core);

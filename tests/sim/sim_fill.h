@@ -9,6 +9,8 @@
 //
 //  In a variant, the full disk is that of a standby, which holds a copy of the journal. A
 //  deletion must make room there, although only the leader compacts (L9).
+//
+//  In others, a busy group fills the limits of the store and of the tasks many times over.
 
 #ifndef SIM_FILL_H
 #define SIM_FILL_H

@@ -53,7 +53,10 @@ s_is_full (const core_t *core, uint32_t made, uint32_t tasks, uint64_t bytes)
         || groups->groups.count + made > groups->groups.capacity
         || core->batches.batches.count == core->batches.batches.capacity
         || producers->producers.count >= core->limits.producers
-        || sim_memory_is_short (core, tasks))
+        || sim_memory_is_short (core, tasks)
+        || (core->limits.store_max
+            && journal_totals (core->journal).live + bytes
+                   > core->limits.store_max / 5 * 4))
         return true;
     for (uint32_t slot = 1; slot <= groups->groups.used; slot++) {
         const group_t *group = &groups->groups.pool [slot];

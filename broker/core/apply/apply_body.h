@@ -46,6 +46,7 @@ body_count_unfinished (core_t *core, const task_t *task, bool more)
     journal_count_unfinished (core->journal, task->payload.block, more);
     uint64_t bytes = more ? task->payload.size : -(uint64_t) task->payload.size;
     row_group (core, task->group)->unfinished_bytes += bytes;
+    core->store.unfinished += more ? bytes + JOURNAL_OVERHEAD : bytes - JOURNAL_OVERHEAD;
 }
 
 //  Remembers the payload of a RECORD_BODY for the next record. Returns null, or an error

@@ -96,7 +96,7 @@ s_disk_full_of (const s_push_t *push)
     if (journal.waiting > core->limits.waiting_max
         || !core_has_ids (core, push->message->list_count))
         return REFUSAL (DISK_SLOW, stint_cause_words (STINT_CAUSE_SLOW_DISK));
-    if (core->limits.store_max && journal.bytes + push->bytes > core->limits.store_max)
+    if (!room_for_bytes (core, push->bytes))
         return REFUSAL (STORE_SIZE,
                         "the store is nearly as large as its store/size_max allows");
     if (!room_for_producer (core, push->now, push->message->producer))

@@ -92,6 +92,7 @@ struct journal {
     uint64_t survey_credit;                 //  Blocks that the next survey may visit
     uint64_t garbage;                       //  Bytes of garbage at the last survey
     uint64_t garbage_min;                   //  Least garbage since `compact_to` was set
+    uint64_t squeeze_to;                    //  Last block for journal_squeeze; 0: none
     uint64_t compact_to;                    //  Last block of an urgent compaction; 0: none
 };
 
@@ -715,8 +716,16 @@ journal_oldest (journal_t *self)
     //  Wait for pending trims: until they are done, a small store holds both copies
     if (self->leaving > self->slack)
         return 0;
-    uint64_t weight = self->weight - self->leaving;
-    return weight > 2 * (uint64_t) self->live + self->slack ? oldest : 0;
+    uint64_t weight = self->weight - self->leaving, live = (uint64_t) self->live;
+    if (weight <= live + live / 8 + self->slack / 4)
+        self->squeeze_to = 0;
+    return oldest <= self->squeeze_to || weight > 2 * live + self->slack ? oldest : 0;
+}
+
+void
+journal_squeeze (journal_t *self)
+{
+    self->squeeze_to = self->next;
 }
 
 void

@@ -144,6 +144,11 @@ typedef enum {
 //  Sets the state of the disk. No copy raises journal_untaken above `room` bytes.
 void journal_press (journal_t *self, journal_pressure_t pressure, uint64_t room);
 
+//  Compacts until the garbage is at most an eighth of the live bytes and a quarter of the
+//  slack. Copies each of the present blocks at most once for that, because some garbage,
+//  such as headers, survives compaction.
+void journal_squeeze (journal_t *self);
+
 //  Upper bounds for the free space that compaction needs to reach garbage in any block.
 
 typedef struct {

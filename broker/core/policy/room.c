@@ -13,9 +13,10 @@
 #include "broker/core/state/task_meta.h"
 #include "broker/core/steps/policy.h"
 
-#define GROUP_TASKS 256      //  Most ended tasks of a group that is deleted
-#define GROUP_BATCHES 64     //  Most batches of a group that is deleted
-#define GROUP_LOOKS 1024     //  Most groups checked for one that can be deleted
+#define GROUP_TASKS 256   //  Most ended tasks of a group that is deleted
+#define GROUP_BATCHES 64  //  Most batches of a group that is deleted
+#define GROUP_LOOKS 1024  //  Most groups checked for one that can be deleted
+#define STORE_SHARE 16  //  Part of the store that is tight, and that ended tasks keep: 1/16
 #define MEMORY_RETRY_MS 100  //  Time after a search that found no task to evict
 
 int64_t
@@ -406,6 +407,55 @@ room_make (core_t *core, int64_t now, uint32_t slot)
         && s_has_spare_producer (core, now))
         s_evict_producer (core);
     room_make_memory (core, now);
+}
+
+//  ---------------------------------------------------------------------------------
+//  The size of the store
+
+bool
+room_for_bytes (core_t *core, uint64_t bytes)
+{
+    store_use_t *store = &core->store;
+    uint64_t most = core->limits.store_max;
+    uint64_t used = journal_totals (core->journal).bytes + bytes;
+    if (most == 0 || used <= most - most / STORE_SHARE)
+        return true;
+    journal_squeeze (core->journal);
+    //  No task is evicted for a push that would not fit anyway
+    if (store->unfinished + bytes <= most) {
+        store->is_tight = true;
+        if (used > most && bytes > store->refused)
+            store->refused = bytes;
+    }
+    return used <= most;
+}
+
+//  Returns true if compaction alone leaves too little room. Four fifths of the limit leave
+//  it a garbage of a ninth, and pushes the rest. A backlog that is larger than that would
+//  cost each new result for next to no room, so ended tasks keep a small share.
+
+static bool
+s_has_many_bytes (const core_t *core)
+{
+    uint64_t most = core->limits.store_max;
+    uint64_t live = journal_totals (core->journal).live + core->store.refused;
+    return live > most / 5 * 4 && live > core->store.unfinished + most / STORE_SHARE;
+}
+
+bool
+room_make_bytes (core_t *core, int64_t now)
+{
+    if (!core->store.is_tight)
+        return false;
+    for (int evicted = 0; evicted < ROOM_TASKS; evicted++) {
+        if (!s_has_many_bytes (core) || !s_evict_for_broker (core, now, RANKING_BYTES)) {
+            core->store.is_tight = false;
+            core->store.refused = 0;
+            journal_squeeze (core->journal);
+            return false;
+        }
+    }
+    return true;
 }
 
 //  ---------------------------------------------------------------------------------

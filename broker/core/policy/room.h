@@ -54,6 +54,13 @@ void room_make (core_t *core, int64_t now, uint32_t group);
 //  be deleted.
 bool room_make_memory (core_t *core, int64_t now);
 
+//  room_for_bytes returns true when the journal has room for a push within its limit. Near
+//  that limit, the journal is compacted, and room_make_bytes evicts ended tasks if that
+//  cannot free enough. Only a later trim frees the bytes, so a refused push must be
+//  repeated. room_make_bytes returns true when more should be evicted.
+bool room_for_bytes (core_t *core, uint64_t bytes);
+bool room_make_bytes (core_t *core, int64_t now);
+
 //  Returns true while a client may collect results of a batch, or a task needs them.
 bool room_is_wanted (const core_t *core, int64_t now, const batch_t *batch);
 

@@ -352,9 +352,7 @@ s_has_room (core_t *core, int64_t now, const timetable_row_t *row)
         return false;
     }
     return s_has_terms_room (core, now, row) && journal.waiting <= core->limits.waiting_max
-           && core_has_ids (core, 1)
-           && (!core->limits.store_max
-               || journal.bytes + row->body_size <= core->limits.store_max);
+           && core_has_ids (core, 1) && room_for_bytes (core, row->body_size);
 }
 
 //  Returns true when a run of a schedule was missed: no broker was running at its time or

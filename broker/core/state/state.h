@@ -85,6 +85,14 @@ typedef struct {
     histogram_t commits;  //  How long commits of the engine took
 } disk_space_t;
 
+//  The journal near its largest size: see room_for_bytes.
+
+typedef struct {
+    uint64_t unfinished;  //  Live bytes of the payloads of unfinished tasks
+    uint64_t refused;     //  Bytes of the largest refused push that evictions can help
+    bool is_tight;        //  A push has found little room, and room_make_bytes is not done
+} store_use_t;
+
 //  State of the memory budget: see memory_budget.h.
 
 typedef struct {
@@ -175,6 +183,7 @@ struct core {
     core_fetch_fn *peek;      //  The same, without loading and checking the block
     void *fetch_argument;     //  Last argument of `fetch` and `peek`
     disk_space_t disk;        //  Free space of the engine
+    store_use_t store;        //  Use of limits.store_max
     memory_use_t memory;      //  Use of the memory budget
     ranking_t ranking;        //  Groups by the use of their ended tasks
     uint32_t giver;           //  Group at which the next search for evictable tasks begins
