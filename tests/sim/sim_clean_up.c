@@ -157,6 +157,19 @@ s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
         s_expect (self, program, session);
 }
 
+//  Checks that the broker no longer waits for a worker that has reported the end of its
+//  program (PROTOCOL.md, "Cancelled attempts").
+
+static void
+s_judge_report (sim_t *self, const s_program_t *program, uint32_t session)
+{
+    const revoked_attempts_t *attempts = &self->broker.core->revoked.attempts;
+    uint32_t slot = revoked_attempts_find (attempts, program->fence);
+    sim_promise (self, !slot || attempts->pool [slot].session != session, "S21",
+                 "the end of a program of task %lu was reported in vain",
+                 program->tasks [0]);
+}
+
 static void
 s_after (sim_t *self, const sim_message_t *message, uint32_t session)
 {
@@ -167,8 +180,10 @@ s_after (sim_t *self, const sim_message_t *message, uint32_t session)
     for (uint32_t index = 0; index < s_count; index++) {
         if (message->command == STP_READY)
             s_hear_ready (self, message, session, &s_programs [index]);
-        else if (ends && s_names (message, &s_programs [index]))
+        else if (ends && s_names (message, &s_programs [index])) {
+            s_judge_report (self, &s_programs [index], session);
             s_programs [index--] = s_programs [--s_count];
+        }
     }
 }
 

@@ -40,6 +40,26 @@ s_some_task (sim_t *self)
     return core->tasks.tasks.pool [slot].id ? slot : 0;
 }
 
+//  Returns the slot of a waiting task for which an old program may still run, preferably
+//  one whose delay is over; or 0. A random choice would hardly ever meet one.
+
+static uint32_t
+s_task_with_old_program (const core_t *core, int64_t now)
+{
+    const revoked_keys_t *keys = &core->revoked.keys;
+    uint32_t found = 0;
+    for (uint32_t index = 1; index <= keys->used; index++) {
+        uint64_t key = keys->pool [index].key;  //  See after_key
+        uint32_t slot = key && key % 2 == 0 ? tasks_find (&core->tasks, key / 2) : 0;
+        const task_t *task = row_task (core, slot);
+        if (task->state == STINT_DELAYED && task->until <= now)
+            return slot;
+        if (task->state == STINT_READY || task->state == STINT_BLOCKED)
+            found = slot;
+    }
+    return found;
+}
+
 //  Returns true if the next run of the core will change nothing that the explanation
 //  depends on: no worker is lost, and no time limit or waiting time ends. Gates tell only
 //  what holds at present (PROTOCOL.md, "Other queries").
@@ -84,6 +104,7 @@ sim_explain_before (sim_t *self)
 {
     core_t *core = self->broker.core;
     uint32_t slot = s_some_task (self);
+    slot = slot ? slot : s_task_with_old_program (core, self->broker.now);
     s_before.id = 0;
     if (!slot || !s_settled (core, self->broker.now))
         return;
