@@ -17,6 +17,7 @@
 #define GROUP_BATCHES 64  //  Most batches of a group that is deleted
 #define GROUP_LOOKS 1024  //  Most groups checked for one that can be deleted
 #define STORE_SHARE 16  //  Part of the store that is tight, and that ended tasks keep: 1/16
+#define SEARCH_LOOKS (ROOM_TASKS + ROOM_LOOKS)  //  Most tasks checked for one push
 #define MEMORY_RETRY_MS 100  //  Time after a search that found no task to evict
 
 int64_t
@@ -245,11 +246,13 @@ s_search_singles (s_search_t *self, uint32_t slot)
 }
 
 static bool
-s_search_results (s_search_t *self, uint32_t slot)
+s_search_results (s_search_t *self)
 {
     const core_t *core = self->core;
     const batch_t *batches = core->batches.batches.pool;
     const task_t *tasks = core->tasks.tasks.pool;
+    uint32_t slot =
+        self->group ? row_group (core, self->group)->batches.head : core->batches.full.head;
     for (; slot && self->looks > 0; self->looks--) {
         const batch_t *batch = &batches [slot];
         const uint32_t heads [] = {batch->passed.head, batch->outcomes.head};
@@ -266,39 +269,48 @@ s_search_results (s_search_t *self, uint32_t slot)
                 task = tasks [task].member.next;
             }
         }
-        slot = batch->age.sibling.next;
+        slot = self->group ? batch->age.sibling.next : batch->age.node.next;
     }
     return false;
 }
 
+//  Searches all groups, from the one at which the last search has ended. That one usually
+//  has enough. If not, the batches come next, without using up the looks for other groups.
+
 static bool
-s_search_group (s_search_t *self, uint32_t slot)
+s_search_all (s_search_t *self)
 {
-    const group_t *group = row_group (self->core, slot);
-    return s_search_singles (self, group->ended.head)
-           || s_search_results (self, group->batches.head)
-           || s_search_singles (self, group->dead.head);
+    core_t *core = self->core;
+    uint32_t groups = core->groups.groups.used;
+    for (uint32_t count = 0; count < groups && self->looks > 0; count++) {
+        const group_t *group = row_group (core, core->giver % groups + 1);
+        if (s_search_singles (self, group->ended.head)
+            || s_search_singles (self, group->dead.head))
+            return true;
+        if (count == 0) {
+            self->looks = SEARCH_LOOKS;
+            if (s_search_results (self))
+                return true;
+            self->looks = SEARCH_LOOKS;
+        }
+        core->giver = (core->giver + 1) % groups;
+    }
+    return false;
 }
 
-//  Returns true when enough entries can be deleted to make room for a push. A search of all
-//  groups begins where the last one has ended.
+//  Returns true when enough entries can be deleted to make room for a push.
 
 static bool
 s_may_give (s_search_t search)
 {
-    core_t *core = search.core;
-    uint32_t groups = core->groups.groups.used;
-    search.looks = ROOM_TASKS + ROOM_LOOKS;
+    const group_t *group = row_group (search.core, search.group);
+    search.looks = SEARCH_LOOKS;
     if (search.tasks == 0 && search.bytes == 0)
         return true;
-    if (search.group)
-        return s_search_group (&search, search.group);
-    for (uint32_t count = 0; count < groups && search.looks > 0; count++) {
-        if (s_search_group (&search, core->giver % groups + 1))
-            return true;
-        core->giver = (core->giver + 1) % groups;
-    }
-    return false;
+    if (!search.group)
+        return s_search_all (&search);
+    return s_search_singles (&search, group->ended.head) || s_search_results (&search)
+           || s_search_singles (&search, group->dead.head);
 }
 
 static uint64_t

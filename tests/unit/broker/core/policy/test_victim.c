@@ -7,7 +7,8 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#define TASKS 300  //  The limit of the broker
+#define TASKS 300                              //  The limit of the broker
+#define BATCHES (ROOM_TASKS + 2 * ROOM_LOOKS)  //  More than one search looks at
 
 static rig_t *s_rig;
 static uint32_t s_client;
@@ -19,6 +20,7 @@ s_begin (void)
     state_limits_t limits = rig_limits ();
     limits.tasks = TASKS;
     limits.groups = 200;
+    limits.batches = BATCHES;
     limits.liveness = 100000;
     s_rig = rig_new (&limits);
     s_rig->never_crashes = true;
@@ -97,4 +99,35 @@ Test (victim, dead_tasks_go_last_even_in_the_largest_group)
     s_push ("backlog", 101);
     cr_assert_eq (s_count_ended ("cake"), 0);
     cr_assert (!rig_task (s_rig, 1) && rig_task (s_rig, 2));
+}
+
+Test (victim, the_results_of_a_batch_are_found_behind_thousands_of_empty_batches)
+{
+    char name [16];
+    for (int index = 1; index <= BATCHES; index++) {
+        snprintf (name, sizeof name, "map-%d", index);
+        rig_begin (s_rig, STP_BATCH);
+        rig_number (s_rig, 'r', 1);
+        rig_text (s_rig, 'g', "bread");
+        rig_text (s_rig, 'n', name);
+        rig_send (s_rig, s_client);
+        rig_turn (s_rig);
+        rig_deaf (s_rig);
+    }
+    rig_begin (s_rig, STP_PUSH);
+    rig_number (s_rig, 'r', 2);
+    rig_text (s_rig, 'g', "bread");
+    rig_number (s_rig, 'p', 12345);
+    rig_number (s_rig, 's', 1);
+    rig_number (s_rig, 'b', BATCHES);
+    rig_list (s_rig);
+    for (int index = 0; index < TASKS; index++)
+        rig_item (s_rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("flour")});
+    rig_send (s_rig, s_client);
+    for (uint64_t id = 1; id <= TASKS; id++)
+        rig_ask (s_rig, s_client, STP_CANCEL, "i", id, 0, 0);
+    rig_set (s_rig, s_client, "bread", "keep_results", 2 * (uint64_t) ROOM_BATCH_MS);
+    rig_pass (s_rig, ROOM_BATCH_MS);
+    s_push ("cake", 10);
+    cr_assert_eq (s_count_ended ("bread"), TASKS - 10);
 }
