@@ -442,9 +442,9 @@ room_for_bytes (core_t *core, uint64_t bytes)
     return used <= most;
 }
 
-//  Returns true if compaction alone leaves too little room. Four fifths of the limit leave
-//  it a garbage of a ninth, and pushes the rest. A backlog that is larger than that would
-//  cost each new result for next to no room, so ended tasks keep a small share.
+//  Returns true if compaction alone leaves too little room. Above four fifths of the limit,
+//  the garbage that journal_squeeze tolerates could fill the rest. Beside a larger backlog,
+//  evicting each new result would free next to nothing, so ended tasks keep a small share.
 
 static bool
 s_has_many_bytes (const core_t *core)

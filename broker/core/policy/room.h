@@ -5,10 +5,9 @@
 //  retention is over, or until their table or the memory budget is full. Then they are
 //  deleted in this order:
 //
-//      tasks      of the group that is at its own limit, or else of the group that uses
-//      most
-//                 (victim.h): done and cancelled tasks without a batch, by their end;
-//                 results of batches that no client collects; dead tasks without a batch
+//      tasks      of the group at its own limit, or else of the largest one (victim.h):
+//                 done and cancelled tasks without a batch, by their end; results of
+//                 batches that no client collects; dead tasks without a batch
 //      batches    batches without tasks, then batches that no client collects
 //      groups     least recently used first; without settings, description, workers and
 //                 unfinished tasks
