@@ -93,7 +93,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     task_past_init (&self->past, limits->pasts, limits->groups);
     task_past_init (&self->runs, limits->pasts, 0);
     revoke_init (&self->revoked, limits->pasts, salt);
-    watch_pool_init (&self->watches, limits->sessions);
+    watches_init (&self->watches, limits->sessions);
     history_init (self);
     return self;
 }
@@ -133,7 +133,7 @@ core_destroy (core_t **self_p)
     task_past_clear (&self->runs);
     stint_release (self->bodies.list, STINT_LIST_MAX, sizeof (body_t));
     revoke_clear (&self->revoked);
-    watch_pool_clear (&self->watches);
+    watches_clear (&self->watches);
     stint_writer_clear (&self->state);
     stint_writer_clear (&self->packed);
     stint_writer_clear (&self->stamped);
@@ -706,7 +706,7 @@ core_deadline (const core_t *self)
 {
     const sessions_t *sessions = &self->sessions;
     int64_t deadline = CORE_NEVER;
-    if (sessions->gone.head || sessions->pace.changing || self->told.head
+    if (sessions->gone.head || sessions->pace.changing || self->watches.told.head
         || self->depends.doomed.head || dependency_may_release (self)
         || self->batches.aborts.head || self->batches.news.head
         || self->batches.resumes.head || (self->orphans.head && self->roster.awaited == 0)

@@ -58,9 +58,8 @@ s_audit_held (const core_t *core)
              task = tasks [task].node.next)
             AUDIT (s_has (core, slot, RIGHT_SERVE, tasks [task].group));
     }
-    for (uint32_t slot = core->watching.head; slot;
-         slot = core->watches.pool [slot].node.next) {
-        const watch_t *watch = &core->watches.pool [slot];
+    for (uint32_t slot = 1; slot <= core->watches.rows.used; slot++) {
+        const watch_t *watch = &core->watches.rows.pool [slot];
         uint32_t task = tasks_find (&core->tasks, watch->id);
         AUDIT (!task || s_has (core, watch->session, RIGHT_PUSH, tasks [task].group));
     }

@@ -98,8 +98,8 @@ s_needed_by_batch (const core_t *core, int64_t now, uint32_t batch)
 static const char *
 s_needed (const core_t *core, int64_t now, const task_t *task)
 {
-    const watch_t *watches = core->watches.pool;
-    for (uint32_t slot = core->told.head; slot; slot = watches [slot].node.next) {
+    const watch_t *watches = core->watches.rows.pool;
+    for (uint32_t slot = core->watches.told.head; slot; slot = watches [slot].node.next) {
         if (watches [slot].id == task->id)
             return "a client is about to be told of its end";
     }

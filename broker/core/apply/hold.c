@@ -109,15 +109,6 @@ hold_offer (core_t *core, uint32_t session, stint_bytes_t text)
 void
 hold_tell (core_t *core, uint32_t task)
 {
-    uint64_t id = row_task (core, task)->id;
-    watch_t *pool = core->watches.pool;
     row_task (core, task)->watched = false;
-    uint32_t next;
-    for (uint32_t slot = core->watching.head; slot; slot = next) {
-        next = pool [slot].node.next;
-        if (pool [slot].id == id) {
-            watch_list_remove (&core->watching, pool, slot);
-            watch_list_append (&core->told, pool, slot);
-        }
-    }
+    watches_tell (&core->watches, row_task (core, task)->id);
 }

@@ -447,16 +447,9 @@ core_on_read (core_t *core, const stint_message_t *message, effects_t *out)
 static void
 s_forget_wait (core_t *core, uint32_t session, uint64_t request, uint64_t id)
 {
-    watch_t *pool = core->watches.pool;
-    uint32_t slot = core->watching.head;
-    while (slot
-           && (pool [slot].session != session || pool [slot].request != request
-               || (id && pool [slot].id != id)))
-        slot = pool [slot].node.next;
-    if (!slot)
-        return;
-    watch_list_remove (&core->watching, pool, slot);
-    watch_pool_remove (&core->watches, slot);
+    uint32_t slot = watches_find (&core->watches, session, request, id);
+    if (slot)
+        watches_remove (&core->watches, slot);
 }
 
 //  Makes a client wait for the end of one task. When the task has already ended, answers at
@@ -480,17 +473,13 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
     }
     if (task->watched)  //  Clients repeat the request while they wait
         s_forget_wait (core, session, message->request, task->id);
-    if (core->watches.count == core->watches.capacity) {
+    if (core->watches.rows.count == core->watches.rows.capacity) {
         effects_full (out, refusal_of_table (STINT_FULL_WATCHES));
         return;
     }
-    uint32_t watch = watch_pool_add (&core->watches);
-    watch_t *pool = core->watches.pool;
-    pool [watch].id = task->id;
-    pool [watch].request = message->request;
-    pool [watch].session = session;
-    pool [watch].follows = message->text.size > 0 && message->group.size > 0;
-    watch_list_append (&core->watching, pool, watch);
+    watch_t watch = {.id = task->id, .request = message->request, .session = session};
+    watch.follows = message->text.size > 0 && message->group.size > 0;
+    watches_add (&core->watches, &watch);
     task->watched = true;
 }
 
@@ -566,32 +555,29 @@ core_abort (core_t *core, int64_t now, effects_t *out)
 bool
 core_tell (core_t *core, effects_t *out)
 {
-    watch_t *pool = core->watches.pool;
-    while (core->told.head && !effects_due (out)) {
-        uint32_t slot = core->told.head;
-        uint32_t task = tasks_find (&core->tasks, pool [slot].id);
-        if (task && pool [slot].follows)
-            task = unique_key_successor (core, core->rights [pool [slot].session], task);
+    watches_t *watches = &core->watches;
+    while (watches->told.head && !effects_due (out)) {
+        watch_t watch = watches->rows.pool [watches->told.head];
+        watches_remove (watches, watches->told.head);
+        uint32_t task = tasks_find (&core->tasks, watch.id);
+        if (task && watch.follows)
+            task = unique_key_successor (core, core->rights [watch.session], task);
         if (task && !task_ended (row_task (core, task)->state)) {
             //  The task was replaced, or retried before the client was told
-            pool [slot].id = row_task (core, task)->id;
-            watch_list_remove (&core->told, pool, slot);
-            watch_list_append (&core->watching, pool, slot);
+            watch.id = row_task (core, task)->id;
+            watches_add (watches, &watch);
             row_task (core, task)->watched = true;
-            continue;
         }
-        if (task) {
-            reply_t *reply = effects_add (out, STP_OUTCOME, pool [slot].session);
-            reply->request = pool [slot].request;
+        else if (task) {
+            reply_t *reply = effects_add (out, STP_OUTCOME, watch.session);
+            reply->request = watch.request;
             s_outcome (row_task (core, task), reply);
         }
         else
-            effects_error (out, pool [slot].session, pool [slot].request,
-                           STINT_ERROR_NO_TASK, "the task is gone");
-        watch_list_remove (&core->told, pool, slot);
-        watch_pool_remove (&core->watches, slot);
+            effects_error (out, watch.session, watch.request, STINT_ERROR_NO_TASK,
+                           "the task is gone");
     }
-    return core->told.head != 0;
+    return watches->told.head != 0;
 }
 
 bool

@@ -89,7 +89,7 @@ s_sweep_group (s_sweep_t *self, uint32_t slot)
     group_t *group = row_group (core, slot);
     uint64_t most = GROUPS_SETTING (&core->groups, slot, max_dead);
     bool many = most > 0 && group->dead.count > most;
-    bool waits = many && core->told.head;
+    bool waits = many && core->watches.told.head;
     bool more = s_sweep_list (self, group, &group->ended, UINT64_MAX);
     more |= s_sweep_list (self, group, &group->results, UINT64_MAX);
     more |= s_sweep_list (self, group, &group->dead, many && !waits ? most : UINT64_MAX);

@@ -71,26 +71,18 @@ s_review_sessions (core_t *core, effects_t *out)
 static bool
 s_review_watches (core_t *core, effects_t *out)
 {
-    watch_t *pool = core->watches.pool;
-    watch_list_t *const lists [] = {&core->watching, &core->told};
-    for (size_t index = 0; index < 2; index++) {
-        uint32_t next;
-        for (uint32_t slot = lists [index]->head; slot; slot = next) {
-            next = pool [slot].node.next;
-            const right_t *right = s_changed (core, pool [slot].session);
-            uint32_t task = tasks_find (&core->tasks, pool [slot].id);
-            uint32_t group = row_task (core, task)->group;
-            if (!right || !task
-                || (right_has (right, RIGHT_PUSH, s_name (core, group))
-                    && scope_task (core, right, task)))
-                continue;
-            if (effects_due (out))
-                return false;
-            effects_error (out, pool [slot].session, pool [slot].request,
-                           STINT_ERROR_NO_RIGHT, s_denied);
-            watch_list_remove (lists [index], pool, slot);
-            watch_pool_remove (&core->watches, slot);
-        }
+    for (uint32_t slot = 1; slot <= core->watches.rows.used; slot++) {
+        const watch_t *watch = &core->watches.rows.pool [slot];
+        uint32_t task = tasks_find (&core->tasks, watch->id);
+        const right_t *right = task ? s_changed (core, watch->session) : NULL;
+        if (!right
+            || (right_has (right, RIGHT_PUSH, s_name (core, row_task (core, task)->group))
+                && scope_task (core, right, task)))
+            continue;
+        if (effects_due (out))
+            return false;
+        effects_error (out, watch->session, watch->request, STINT_ERROR_NO_RIGHT, s_denied);
+        watches_remove (&core->watches, slot);
     }
     return true;
 }

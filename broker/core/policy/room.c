@@ -42,18 +42,6 @@ room_kept_until (const core_t *core, const task_t *task)
 //  ---------------------------------------------------------------------------------
 //  Tasks
 
-//  Returns true while a client still has to be notified that the task has ended.
-
-static bool
-s_is_told (const core_t *core, uint64_t id)
-{
-    const watch_t *pool = core->watches.pool;
-    uint32_t slot = core->told.head;
-    while (slot && pool [slot].id != id)
-        slot = pool [slot].node.next;
-    return slot != 0;
-}
-
 //  Returns true when no other task, client or person needs the result of an ended task; its
 //  batch may still need it.
 
@@ -61,7 +49,7 @@ static bool
 s_is_free (const core_t *core, const task_t *task)
 {
     return !dependency_keeps (core, task) && !undecided_is (core, task)
-           && !s_is_told (core, task->id);
+           && !watches_of_task (&core->watches, task->id);
 }
 
 //  Returns true while a task depends on a batch, or a step owns it.

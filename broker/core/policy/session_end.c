@@ -53,19 +53,11 @@ s_strike_off (core_t *self, uint32_t session)
 void
 session_unwatch (core_t *core, uint32_t session, bool lost)
 {
-    watch_t *pool = core->watches.pool;
-    watch_list_t *const lists [] = {&core->watching, &core->told};
-    for (size_t index = 0; index < 2; index++) {
-        uint32_t next;
-        for (uint32_t slot = lists [index]->head; slot; slot = next) {
-            next = pool [slot].node.next;
-            if (pool [slot].session == session) {
-                watch_list_remove (lists [index], pool, slot);
-                watch_pool_remove (&core->watches, slot);
-            }
-        }
-    }
-    for (uint32_t slot = 1; slot <= core->batches.batches.used; slot++) {
+    const stint_list_t *own = &core->watches.sessions [session];
+    while (own->head)
+        watches_remove (&core->watches, own->head);
+    for (uint32_t next, slot = core->batches.collecting.head; slot; slot = next) {
+        next = row_batch (core, slot)->collect_node.next;
         if (row_batch (core, slot)->collector != session)
             continue;
         batches_collect (&core->batches, slot, 0, 0, 0);

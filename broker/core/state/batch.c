@@ -97,6 +97,7 @@ batches_remove (batches_t *self, uint32_t slot)
         batch_names_drop (&self->names, pool, slot);
     batch_kept_set (&self->kept, pool, slot, false);
     batch_news_set (&self->news, pool, slot, false);
+    batch_collecting_set (&self->collecting, pool, slot, false);
     batch_aborts_set (&self->aborts, pool, slot, false);
     self->paused -= (pool [slot].flags & BATCH_PAUSED) != 0;
     batch_pool_remove (&self->batches, slot);
@@ -300,6 +301,7 @@ batches_collect (batches_t *self, uint32_t slot, uint32_t session, uint64_t requ
         batch->flight = 0;
     }
     batch->window = window;
+    batch_collecting_set (&self->collecting, self->batches.pool, slot, session != 0);
     batches_update (self, slot);
 }
 

@@ -97,11 +97,13 @@ typedef struct {
     uint64_t parent;          //  Task whose step has created the batch: see steps/policy.h
     stint_node_t abort_node;  //  Link in the list of batches to be aborted
     stint_node_t news_node;   //  Link in the list of batches with new outcomes
+    stint_node_t collect_node;  //  Link in the list of batches with a collector
 } batch_t;
 
 STINT_LIST_DEFINE (batch_kept, batch_t, kept_node);
 STINT_LIST_DEFINE (batch_aborts, batch_t, abort_node);
 STINT_LIST_DEFINE (batch_news, batch_t, news_node);
+STINT_LIST_DEFINE (batch_collecting, batch_t, collect_node);
 STINT_LIST_DEFINE (batch_ages, batch_t, age.node);
 STINT_LIST_DEFINE (batch_siblings, batch_t, age.sibling);
 STINT_LIST_DEFINE (batch_resumes, batch_t, pause.node);
@@ -109,17 +111,18 @@ STINT_INDEX_DEFINE (batch_names, batch_t, key, stint_index_mix);
 STINT_TABLE_DEFINE (batch_pool, batch_t, id, stint_index_next);
 
 typedef struct {
-    batch_pool_t batches;      //  All batches, by slot
-    stint_index_t aliases;     //  Batches by alias
-    batch_names_t names;       //  Batches by name and group
-    batch_kept_t kept;         //  Batches by location of their record, oldest first
-    batch_news_t news;         //  Batches with outcomes to deliver
-    batch_aborts_t aborts;     //  Batches whose tasks are to be cancelled
-    batch_resumes_t resumes;   //  Batches whose tasks go back in line
-    batch_ages_t empty, full;  //  Batches without and with tasks, oldest first
-    uint32_t paused;           //  Number of paused batches
-    uint64_t next_id;          //  Number of the next batch
-    uint64_t salt;             //  Salt of the hashes of names
+    batch_pool_t batches;           //  All batches, by slot
+    stint_index_t aliases;          //  Batches by alias
+    batch_names_t names;            //  Batches by name and group
+    batch_kept_t kept;              //  Batches by location of their record, oldest first
+    batch_news_t news;              //  Batches with outcomes to deliver
+    batch_collecting_t collecting;  //  Batches that have a collector
+    batch_aborts_t aborts;          //  Batches whose tasks are to be cancelled
+    batch_resumes_t resumes;        //  Batches whose tasks go back in line
+    batch_ages_t empty, full;       //  Batches without and with tasks, oldest first
+    uint32_t paused;                //  Number of paused batches
+    uint64_t next_id;               //  Number of the next batch
+    uint64_t salt;                  //  Salt of the hashes of names
 } batches_t;
 
 void batches_init (batches_t *self, uint32_t capacity, uint64_t salt);

@@ -32,6 +32,7 @@
 #include "broker/core/state/task_past.h"
 #include "broker/core/state/task_use.h"
 #include "broker/core/state/totals.h"
+#include "broker/core/state/watch.h"
 #include "broker/core/steps/recap.h"
 #include "broker/core/steps/state.h"
 #include "broker/core/task_records/state.h"
@@ -43,19 +44,6 @@
     STINT_PRODUCER_MS                       //  How long a silent producer is remembered
 #define CORE_WINDOW_MAX 65536               //  Most outcomes ahead of a cursor
 #define CORE_PUSH_MAX ((uint64_t) 1 << 30)  //  Most bytes of one push
-
-//  A client that waits for the end of one task.
-
-typedef struct {
-    uint64_t id;        //  The task; 0 when the slot is free
-    uint64_t request;   //  Number of the request
-    uint32_t session;   //  Session of the client
-    bool follows;       //  The client waits for the task's unique key
-    stint_node_t node;  //  Link in the list of all watches, or of those to be answered
-} watch_t;
-
-STINT_LIST_DEFINE (watch_list, watch_t, node);
-STINT_POOL_DEFINE (watch_pool, watch_t);
 
 //  Readings of the machine's clocks in the last record of the journal that has any.
 
@@ -216,10 +204,8 @@ struct core {
     task_uses_t uses;      //  Processor and memory of running attempts
     uint64_t aborted;      //  Batch that is being aborted
     uint64_t aborted_to;   //  Tasks of that batch up to this number were checked
-    watch_pool_t watches;  //  Clients that wait for single tasks
-    watch_list_t watching;   //  Watches whose task has not ended
-    watch_list_t told;       //  Watches to be answered
-    stint_writer_t state;    //  The answer to a QUERY
+    watches_t watches;     //  Clients that wait for single tasks
+    stint_writer_t state;  //  The answer to a QUERY
     stint_bytes_t cluster;   //  Description of the cluster, a packed map; empty: none
     uint64_t records;        //  Version that all brokers can read; 0: all versions
     const char *oldest;      //  Address of a broker that can read no newer ones

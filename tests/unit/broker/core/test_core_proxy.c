@@ -28,7 +28,7 @@ Test (core_proxy, a_client_withdraws_only_its_own_wait_with_this_number)
     s_collect (rig, client, 8, false);
     for (int count = 0; count < 2; count++) {
         s_collect (rig, client, 8, true);
-        cr_assert_eq (rig->core->watches.count, 2);
+        cr_assert_eq (rig->core->watches.rows.count, 2);
     }
     rig_result (rig, worker, 1, rig_given (rig, worker, 1), 0, "", 0);
     cr_assert (rig_hear (rig, other, STP_OUTCOME));

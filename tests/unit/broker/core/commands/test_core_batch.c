@@ -568,7 +568,7 @@ Test (core_batch, only_so_many_may_wait_for_single_tasks)
     s_watch (1);
     cr_assert (rig_hear (s_rig, s_client, STP_FULL));
     session_end (s_rig->core, s_client);
-    cr_assert_eq (s_rig->core->watches.count, 0);
+    cr_assert_eq (s_rig->core->watches.rows.count, 0);
 }
 
 Test (core_batch, whoever_left_is_not_told)

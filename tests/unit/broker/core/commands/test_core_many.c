@@ -462,5 +462,5 @@ Test (core_many, a_wait_that_is_repeated_takes_no_more_room)
     rig_push (s_rig, s_client, "cake", 1, 1, "flour");
     for (int count = 0; count < 3; count++)
         s_one (STP_COLLECT, 1);
-    cr_assert_eq (s_rig->core->watches.count, 1);
+    cr_assert_eq (s_rig->core->watches.rows.count, 1);
 }
