@@ -94,6 +94,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     task_past_init (&self->runs, limits->pasts, 0);
     revoke_init (&self->revoked, limits->pasts, salt);
     watches_init (&self->watches, limits->sessions);
+    gone_ring_init (&self->gone, 2 * memory_budget_tasks (limits));
     history_init (self);
     return self;
 }
@@ -106,7 +107,9 @@ core_destroy (core_t **self_p)
         return;
     tasks_clear (&self->tasks);
     groups_clear (&self->groups);
-    ranking_clear (&self->ranking);
+    for (size_t by = 0; by < RANKINGS; by++)
+        ranking_clear (&self->rankings [by]);
+    gone_ring_clear (&self->gone);
     batches_clear (&self->batches);
     producers_clear (&self->producers);
     roster_pool_clear (&self->roster.workers);

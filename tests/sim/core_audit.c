@@ -65,7 +65,7 @@ s_audit_task_records (const core_t *core)
 static const char *
 s_audit_task (const core_t *core, const task_t *task)
 {
-    AUDIT (task->state >= STINT_DELAYED && task->state < TASK_STATES);
+    AUDIT (task->state >= STINT_DELAYED);
     bool done = task->state == STINT_DONE;
     AUDIT ((task->payload.block == 0) == (done && task->payload.size == 0));
     AUDIT (task->payload.size >= task->meta);
@@ -85,7 +85,8 @@ s_audit_task (const core_t *core, const task_t *task)
     AUDIT (core->groups.groups.pool [task->group].used);
     AUDIT (task->id < core->next_id);
     AUDIT (task->failures <= task->attempts + 1);
-    AUDIT (!task->apart || task->state == STINT_READY || task->state == STINT_DELAYED);
+    AUDIT (!task->apart || (task->state != STINT_RUNNING && task->state != STINT_BLOCKED));
+    AUDIT (!task->old || task->state == STINT_DEAD);
     return NULL;
 }
 
@@ -495,29 +496,46 @@ s_audit_slots (const core_t *core, uint32_t group)
 }
 
 static const char *
+s_audit_ends (const core_t *core, uint32_t slot)
+{
+    const group_t *group = row_group (core, slot);
+    const task_t *tasks = core->tasks.tasks.pool;
+    uint32_t listed = 0, single_dead = 0, old_dead = 0;
+    for (ends_list_t list = 0; list < ENDS_LISTS; list++) {
+        for (uint32_t task = group->ends.lists [list].head; task;
+             task = tasks [task].node.next) {
+            AUDIT (tasks [task].group == slot && task_ended (tasks [task].state));
+            AUDIT (ends_list_of (&tasks [task]) == list);
+            listed++;
+            single_dead += tasks [task].state == STINT_DEAD && !tasks [task].batch;
+            old_dead += tasks [task].old;
+        }
+    }
+    AUDIT (listed == group_ended (group));
+    AUDIT (single_dead == group->ends.single_dead && old_dead == group->ends.old_dead);
+    return NULL;
+}
+
+static const char *
 s_audit_group (const core_t *core, uint32_t slot)
 {
     const group_t *group = &core->groups.groups.pool [slot];
     const task_t *tasks = core->tasks.tasks.pool;
     s_sum_t sum = {0};
-    uint32_t dead = 0;
     uint64_t unfinished_bytes = 0;
     for (uint32_t task = 1; task <= core->tasks.tasks.used; task++) {
         if (tasks [task].id && tasks [task].group == slot) {
             unfinished_bytes +=
                 task_ended (tasks [task].state) ? 0 : tasks [task].payload.size;
             sum.counts [tasks [task].state]++;
-            dead += tasks [task].state == STINT_DEAD && !tasks [task].batch;
             sum.bytes += task_counted_bytes (&tasks [task]);
         }
     }
     for (size_t state = 0; state < TASK_STATES; state++)
         AUDIT (sum.counts [state] == group->counts [state]);
     AUDIT (sum.bytes + core_audit_steps_bytes (core, slot) == group->bytes);
-    AUDIT (dead == group->dead.count && unfinished_bytes == group->unfinished_bytes);
-    AUDIT (group->ended.count + group->dead.count + group->results.count
-           == group->counts [STINT_DONE] + group->counts [STINT_DEAD]
-                  + group->counts [STINT_CANCELLED]);
+    AUDIT (unfinished_bytes == group->unfinished_bytes);
+    PASS (s_audit_ends (core, slot));
     PASS (s_audit_lanes (core, slot));
     PASS (s_audit_slots (core, slot));
     PASS (core_audit_breakers (core, slot));

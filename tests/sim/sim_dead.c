@@ -4,7 +4,6 @@
 #include "tests/sim/sim_room.h"
 #include "tests/sim/sim_truth.h"
 
-#include "broker/core/policy/room.h"
 #include "broker/core/policy/undecided.h"
 
 #define GROUPS 8
@@ -23,16 +22,27 @@ sim_dead_many (const sim_t *self, uint32_t slot)
     const groups_t *groups = &self->broker.core->groups;
     const group_t *group = &groups->groups.pool [slot];
     uint64_t most = groups_settings (groups, slot).max_dead;
-    return most > 0 && group->dead.count + group->counts [STINT_RUNNING] > most;
+    return most > 0 && group->ends.single_dead + group->counts [STINT_RUNNING] > most;
+}
+
+static bool
+s_is_single_dead (const core_t *core, const task_t *task, const group_t *group)
+{
+    return task->id && task->state == STINT_DEAD && !task->batch
+           && row_group (core, task->group) == group;
 }
 
 static uint64_t
 s_count_old (const sim_t *self, const group_t *group)
 {
-    const task_t *tasks = self->broker.core->tasks.tasks.pool;
+    const core_t *core = self->broker.core;
     uint64_t count = 0;
-    for (uint32_t task = group->dead.head; task; task = tasks [task].node.next)
-        count += room_kept_until (self->broker.core, &tasks [task]) <= self->broker.now;
+    for (uint32_t slot = 1; group->ends.single_dead > 0 && slot <= core->tasks.tasks.used;
+         slot++) {
+        const task_t *task = row_task (core, slot);
+        count += s_is_single_dead (core, task, group)
+                 && core_kept_until (core, task) <= self->broker.now;
+    }
     return count;
 }
 
@@ -44,10 +54,12 @@ static uint32_t
 s_count_needed (const core_t *core, const group_t *group)
 {
     uint32_t count = 0;
-    for (uint32_t slot = group->dead.head; slot; slot = row_task (core, slot)->node.next) {
+    for (uint32_t slot = 1; group->ends.single_dead > 0 && slot <= core->tasks.tasks.used;
+         slot++) {
         const task_t *task = row_task (core, slot);
-        count += undecided_is (core, task)
-                 || depends_source (&core->depends, after_key (task->id, false));
+        count += s_is_single_dead (core, task, group)
+                 && (undecided_is (core, task)
+                     || depends_source (&core->depends, after_key (task->id, false)));
     }
     return count;
 }
@@ -78,9 +90,10 @@ s_forgotten (sim_t *self, uint32_t slot)
     uint64_t most = groups_settings (groups, slot).max_dead;
     uint64_t forgotten = group->forgotten - s_before [slot];
     sim_promise (self,
-                 forgotten == 0 || (most > 0 && group->dead.count + s_old [slot] >= most),
+                 forgotten == 0
+                     || (most > 0 && group->ends.single_dead + s_old [slot] >= most),
                  "S1", "group %s forgot %lu dead tasks, and has %u of %lu", group->name,
-                 forgotten, group->dead.count, most);
+                 forgotten, group->ends.single_dead, most);
     return forgotten;
 }
 
@@ -96,9 +109,10 @@ s_judge_sweep (sim_t *self, uint32_t slot)
     if (core->swept_at <= s_swept_at || !most)
         return;
     sim_predict (self,
-                 group->dead.count <= most + s_needed [slot] + s_count_needed (core, group),
+                 group->ends.single_dead
+                     <= most + s_needed [slot] + s_count_needed (core, group),
                  "S12", "group %s keeps %u dead tasks, of %lu", group->name,
-                 group->dead.count, most);
+                 group->ends.single_dead, most);
 }
 
 //  Marks the dead tasks that groups have deleted in this run, which must be tasks without

@@ -7,7 +7,6 @@
 //  none while there was room.
 
 #include "tests/sim/sim_room.h"
-#include "broker/core/policy/room.h"
 
 #include "tests/sim/sim_children.h"
 #include "tests/sim/sim_memory.h"
@@ -103,7 +102,13 @@ s_needed (const core_t *core, int64_t now, const task_t *task)
         if (watches [slot].id == task->id)
             return "a client is about to be told of its end";
     }
-    return s_needed_by_batch (core, now, task->batch);
+    //  A batch prolongs no retention, unless it keeps its results (concepts.md,
+    //  "Retention")
+    bool keeps = row_batch (core, task->batch)->flags & BATCH_KEEPS
+                 && !batch_complete (row_batch (core, task->batch));
+    return keeps || core_due_at (core, task) > now
+               ? s_needed_by_batch (core, now, task->batch)
+               : NULL;
 }
 
 //  Records the producers whose clients may repeat a push: those that pushed recently, or
@@ -143,7 +148,7 @@ s_note (s_before_t *self, const core_t *core, int64_t now, uint32_t made, uint32
         if (task->id && task_ended (task->state) && self->count < EVICTED_TASKS)
             self->tasks [self->count++] =
                 (s_task_t){task->id, core->batches.batches.pool [task->batch].id,
-                           room_kept_until (core, task), s_needed (core, now, task)};
+                           core_kept_until (core, task), s_needed (core, now, task)};
     }
 }
 

@@ -8,7 +8,6 @@
 #include "tests/sim/sim_step.h"
 #include "tests/sim/sim_terms.h"
 
-#include "broker/core/policy/room.h"
 #include "tests/sim/core_audit.h"
 
 #define IDS (SIM_TRUTHS * 4)
@@ -151,7 +150,7 @@ s_look_at (sim_t *self, sim_truth_t *truth)
     }
     const task_t *task = &core->tasks.tasks.pool [slot];
     truth->ended = task_ended (task->state) ? task->state : 0;
-    truth->until = truth->ended ? room_kept_until (core, task) : 0;
+    truth->until = truth->ended ? core_kept_until (core, task) : 0;
     bool again = truth->retried && truth->told != STINT_DONE;
     sim_promise (self, !truth->told || again || truth->told == task->state, "S4",
                  "task %lu ended as %s and is %s", truth->id,
@@ -171,15 +170,13 @@ sim_truth_drops (const sim_t *self)
 {
     const groups_t *groups = &self->broker.core->groups;
     const core_t *core = self->broker.core;
+    for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
+        const task_t *task = row_task (core, slot);
+        if (task->id && task_ended (task->state)
+            && core_kept_until (core, task) <= self->broker.now)
+            return true;
+    }
     for (uint32_t slot = 1; slot <= groups->groups.used; slot++) {
-        const group_t *group = &groups->groups.pool [slot];
-        const uint32_t first [] = {group->ended.head, group->dead.head,
-                                   group->results.head};
-        for (size_t list = 0; list < 3; list++) {
-            const task_t *task = &core->tasks.tasks.pool [first [list]];
-            if (first [list] && room_kept_until (core, task) <= self->broker.now)
-                return true;
-        }
         if (sim_dead_many (self, slot))
             return true;
     }

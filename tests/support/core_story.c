@@ -3,8 +3,6 @@
 
 #include "tests/support/core_story.h"
 
-#include "broker/core/policy/room.h"
-
 #include <stdlib.h>
 #include <string.h>
 
@@ -310,7 +308,7 @@ story_look (story_t *self)
                        there->state);
             task->ended |= task_ended (there->state);
             if (task->ended)
-                task->until = room_ended_at (self->rig->core, there) + STORY_KEPT;
+                task->until = core_ended_at (self->rig->core, there) + STORY_KEPT;
             size_t size = story_result (body, task->id, there->fence);
             rig_check (there->state != STINT_DONE || there->result.size == size,
                        "the result of task %lu has another size", task->id);

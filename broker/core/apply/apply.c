@@ -436,6 +436,17 @@ s_on_returned (core_t *core, const record_returned_t *record)
     return place_wait (core, slot, STINT_READY) ? NULL : "it returns a task that has ended";
 }
 
+//  A replay does not know the other causes of deletions, so it notes none.
+
+static void
+s_collect (core_t *core, uint32_t slot)
+{
+    if (!core->replaying)
+        gone_ring_put (&core->gone, core->next_id, row_task (core, slot)->id,
+                       GONE_COLLECTED);
+    s_forget (core, slot);
+}
+
 static const char *
 s_on_collected (core_t *core, const record_collected_t *record)
 {
@@ -449,7 +460,7 @@ s_on_collected (core_t *core, const record_collected_t *record)
         if (batch_stays (record->stays, task->state))
             batches_pass (&core->batches, core->tasks.tasks.pool, slot, task->holder);
         else
-            s_forget (core, batch->outcomes.head);
+            s_collect (core, batch->outcomes.head);
     }
     batch->at = record->at;
     batches_advance (&core->batches, slot, record->cursor);

@@ -35,30 +35,20 @@ s_is_held (const core_t *core, const task_t *task)
            && depends_blocks (&core->depends, depends_find (&core->depends, task->id));
 }
 
-//  Returns the list of its group that has an ended task.
-
-static task_list_t *
-s_ended_list (const core_t *core, const task_t *task)
-{
-    group_t *group = row_group (core, task->group);
-    if (task->batch)
-        return &group->results;
-    return task->state == STINT_DEAD ? &group->dead : &group->ended;
-}
-
 static void
 s_link_ended (core_t *core, uint32_t slot)
 {
     task_t *task = row_task (core, slot);
     task_t *pool = core->tasks.tasks.pool;
-    task_list_t *list = s_ended_list (core, task);
+    ends_t *ends = &row_group (core, task->group)->ends;
     if (task->due)
         task_dues_remove (&core->tasks.dues, pool, slot);
     task->due = 0;
     task->kept_for = 0;
-    if (task->state == STINT_DEAD || list->count == 0)
+    if (task->state == STINT_DEAD || ends->lists [ENDS_RESULTS].count == 0)
         groups_sweep_at (&core->groups, task->group, 0);
-    task_list_append (list, pool, slot);
+    ends_add (ends, pool, slot);
+    core->groups.ended++;
 }
 
 static void
@@ -67,7 +57,8 @@ s_unlink_ended (core_t *core, uint32_t slot)
     task_t *task = row_task (core, slot);
     if (task->state == STINT_DEAD)
         reasons_take (&core->reasons, slot);
-    task_list_remove (s_ended_list (core, task), core->tasks.tasks.pool, slot);
+    ends_remove (&row_group (core, task->group)->ends, core->tasks.tasks.pool, slot);
+    core->groups.ended--;
     task->due_place = 0;
 }
 
@@ -213,7 +204,7 @@ s_move (core_t *core, uint32_t slot, uint64_t state, uint32_t session)
         place_unlink (core, slot);
     if (state == STINT_RUNNING)  //  See hold_time
         task->timed = false;
-    task->state = state & 15;
+    task->state = state & 7;
     s_link (core, slot, before, session);
     if (task->failures > 0)
         retrying_update (core, slot);

@@ -15,6 +15,7 @@
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/dependency_cascade.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/permission.h"
@@ -122,7 +123,7 @@ s_carry_out (core_t *core, int64_t now, uint32_t slot, stp_command_t command,
                + dependency_retry (core, out->asker, now, slot, choice->group,
                                    choice->batch);
     if (command == STP_DROP) {
-        apply_now (core, &RECORD (DROPPED, .id = task->id).head);
+        gone_delete (core, now, slot, GONE_DROPPED);
         core->disk.dropped = true;
     }
     else

@@ -6,7 +6,6 @@
 #include "broker/core/history/apply.h"
 #include "broker/core/history/policy.h"
 #include "broker/core/journal/word.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/query/query_write.h"
 
 #define EVENTS_USUAL 100  //  Events of an answer if the client does not say
@@ -93,7 +92,7 @@ s_affects_task (const core_t *core, const event_t *event, uint64_t id)
     if (event->sum.last < history_wall (core, task->at)
         || (event->kind == EVENT_DEAD && event->sum.count == 1)
         || (task_ended (task->state)
-            && event->at > history_wall (core, room_ended_at (core, task))))
+            && event->at > history_wall (core, core_ended_at (core, task))))
         return false;
     return s_affects (event, stint_bytes_of (row_group (core, task->group)->name));
 }

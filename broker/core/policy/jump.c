@@ -59,6 +59,9 @@ jump_numbers (core_t *core, int64_t now, int64_t wall)
     core->fence_base = s_target (core, fence, time << FENCE_SHIFT, CORE_JUMP_MIN,
                                  fence < FENCE_END ? FENCE_END : UINT64_MAX);
     core->attempts = 0;
+    //  The skipped ids must not inherit the causes of earlier ones
+    gone_ring_clear (&core->gone);
+    gone_ring_init (&core->gone, core->gone.ids);
     core->doubted_id = core->next_id;
     journal_mark (core->journal, now, core->next_id, *batch);
     s_write (core, &(jump_t){.fence = core->fence_base, .epoch = core->epoch, .at = now},

@@ -131,6 +131,13 @@ memory_budget_for_records (const core_t *core)
                : 0;
 }
 
+uint64_t
+memory_budget_tasks (const state_limits_t *limits)
+{
+    uint64_t fit = limits->tables_max / FOOTPRINT_TASK;
+    return fit > 0 && fit < limits->tasks ? fit : limits->tasks;
+}
+
 uint32_t
 memory_budget_words (const state_limits_t *limits)
 {

@@ -82,6 +82,9 @@ bool memory_budget_has_row (const core_t *core, size_t size);
 //  Returns how many bytes task records may take in memory, which they do without a store.
 uint64_t memory_budget_for_records (const core_t *core);
 
+//  Returns the most tasks that the broker can hold.
+uint64_t memory_budget_tasks (const state_limits_t *limits);
+
 //  Returns how many preferred words the broker distinguishes.
 uint32_t memory_budget_words (const state_limits_t *limits);
 

@@ -3,8 +3,9 @@
 
 #include "broker/core/policy/quota_left.h"
 
+#include "broker/core/policy/memory_budget.h"
+#include "broker/core/policy/needed.h"
 #include "broker/core/policy/permission.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/policy/unique_key.h"
 #include "broker/core/state/footprint.h"
 
@@ -24,15 +25,6 @@ static bool
 s_is_scarce (uint64_t taken, uint64_t room)
 {
     return taken * 4 >= room * 3;
-}
-
-//  Returns the most tasks that the broker can hold.
-
-static uint64_t
-s_task_room (const core_t *core)
-{
-    uint64_t fit = core->limits.tables_max / FOOTPRINT_TASK;
-    return fit > 0 && fit < core->limits.tasks ? fit : core->limits.tasks;
 }
 
 static const account_t *
@@ -59,7 +51,7 @@ quota_left_count (core_t *core, int64_t now)
 {
     accounts_t *accounts = &core->groups.kinds.accounts;
     const batches_t *batches = &core->batches;
-    bool scarce = s_is_scarce (core->tasks.tasks.count, s_task_room (core))
+    bool scarce = s_is_scarce (core->tasks.tasks.count, memory_budget_tasks (&core->limits))
                   || s_is_scarce (batches->full.count, batches->batches.capacity);
     accounts->pinned = (account_pinned_t){0, 0};
     if (!scarce || accounts->rows.count == 0)
@@ -69,7 +61,7 @@ quota_left_count (core_t *core, int64_t now)
     for (uint32_t slot = batches->full.head; slot;
          slot = row_batch (core, slot)->age.node.next) {
         const batch_t *batch = row_batch (core, slot);
-        if (!room_is_wanted (core, now, batch))
+        if (!needed_batch (core, now, batch))
             continue;
         uint32_t owner = accounts_find (accounts, stint_bytes_of (batch->owner));
         uint32_t results = batch->outcomes.count + batch->passed.count;
@@ -91,7 +83,8 @@ quota_left_full_push (const core_t *core, const right_t *asker, uint32_t batch,
                       RESERVED_KEY_BYTES))
         return s_keys;
     if (batch
-        && s_is_scarce (core->groups.kinds.accounts.pinned.results, s_task_room (core))
+        && s_is_scarce (core->groups.kinds.accounts.pinned.results,
+                        memory_budget_tasks (&core->limits))
         && s_is_full (core, asker, s_account (core, asker)->pinned.results, count,
                       FOOTPRINT_TASK))
         return s_results;

@@ -4,9 +4,8 @@
 #include "broker/core/policy/retention.h"
 
 #include "broker/core/apply/apply.h"
-#include "broker/core/policy/dependency.h"
-#include "broker/core/policy/room.h"
-#include "broker/core/policy/undecided.h"
+#include "broker/core/policy/gone.h"
+#include "broker/core/policy/needed.h"
 
 #define LOOKS_MAX 4096  //  Most ended tasks of a list checked in one call
 #define DROPS_MAX 256   //  Most tasks of a list deleted in one call
@@ -17,86 +16,84 @@ typedef struct {
     core_t *core;
     int64_t now;
     uint32_t work;  //  Tasks checked in this call, and DROP_WORK for each deletion or group
+    uint64_t most;  //  Most dead tasks without a batch in the present group
+    int64_t next;   //  Earliest time at which that group may have more to delete
 } s_sweep_t;
 
-//  Returns true while an ended task must be kept, because another task or a batch needs its
-//  result, or because it is undecided.
+//  Deletes the first task of a list if its time is over, or if it is one of too many dead
+//  tasks. Otherwise spares it. Returns true if it is deleted.
 
 static bool
-s_is_kept (const core_t *core, int64_t now, const task_t *task)
-{
-    const batch_t *batch = row_batch (core, task->batch);
-    return dependency_keeps (core, task) || undecided_is (core, task)
-           || (batch->flags & BATCH_KEEPS
-               && batch_keeps (batch, now,
-                               groups_settings (&core->groups, batch->group).keep_results));
-}
-
-//  Deletes the ended tasks in a list whose retention time is over, and also the oldest
-//  tasks while the list has more than `most`. A task whose result is still needed moves to
-//  the end of the list, and is checked again when it is the first, at most once in each
-//  call. Returns true if more may remain.
-
-static bool
-s_sweep_list (s_sweep_t *self, group_t *group, task_list_t *list, uint64_t most)
+s_visit (s_sweep_t *self, ends_t *ends, uint32_t slot)
 {
     core_t *core = self->core;
-    int64_t now = self->now;
-    task_t *tasks = core->tasks.tasks.pool;
-    uint32_t looks = list->count < LOOKS_MAX ? list->count : LOOKS_MAX;
-    uint32_t drops = 0;
-    for (; looks > 0 && drops < DROPS_MAX; looks--, self->work++) {
-        uint32_t task = list->head;
-        bool many = room_kept_until (core, &tasks [task]) > now;
-        if (many && list->count <= most)
-            return false;
-        if (s_is_kept (core, now, &tasks [task])) {
-            task_list_rotate (list, tasks, task);
-            continue;
-        }
-        apply_now (core, &RECORD (DROPPED, .id = tasks [task].id).head);
-        group->forgotten += many;
-        core->totals.forgotten += many;
-        self->work += DROP_WORK;
-        drops++;
+    const task_t *task = row_task (core, slot);
+    bool is_due = core_is_due (core, self->now, task);
+    bool is_surplus =
+        task->state == STINT_DEAD && !task->batch && ends->single_dead > self->most;
+    if ((is_due || is_surplus) && !needed_task (core, self->now, task)) {
+        gone_delete (core, self->now, slot, is_due ? GONE_EXPIRED : GONE_FOR_MAX_DEAD);
+        return true;
     }
-    return drops > 0;
+    self->next = stint_clock_earlier (self->next, core_due_at (core, task));
+    ends_spare (ends, core->tasks.tasks.pool, slot);
+    return false;
 }
 
-//  Returns the time at which a group that was just swept may have more to delete. Tasks
-//  that are still needed wait for the next sweep.
+//  Visits the tasks of an ordered list while they are due or in the way of max_dead, and
+//  each spared task once. Returns true if more may be deleted at once.
 
-static int64_t
-s_next_sweep (const core_t *core, int64_t now, const group_t *group, uint64_t most)
+static bool
+s_sweep_list (s_sweep_t *self, ends_t *ends, ends_list_t which)
 {
-    const uint32_t heads [] = {group->ended.head, group->results.head, group->dead.head};
-    int64_t at = most > 0 && group->dead.count > most ? now : CORE_NEVER;
-    for (size_t list = 0; list < 3; list++) {
-        if (heads [list])
-            at = stint_clock_earlier (
-                at, room_kept_until (core, row_task (core, heads [list])));
+    const task_list_t *list = &ends->lists [which];
+    bool is_spared = which == ENDS_SPARED || which == ENDS_SPARED_DEAD;
+    uint32_t left = list->count, drops = 0;
+    for (uint32_t looks = 0; left > 0; left--, looks++, self->work++) {
+        int64_t due_at = core_due_at (self->core, row_task (self->core, list->head));
+        bool has_surplus = which != ENDS_RESULTS && ends->single_dead > self->most;
+        if (!is_spared && !has_surplus && due_at > self->now) {
+            self->next = stint_clock_earlier (self->next, due_at);
+            return false;
+        }
+        if (looks == LOOKS_MAX || drops == DROPS_MAX) {
+            self->next = self->now;
+            return drops > 0 || !is_spared;
+        }
+        if (s_visit (self, ends, list->head)) {
+            self->work += DROP_WORK;
+            drops++;
+        }
     }
-    return at > now ? at : now + CORE_SWEEP_MS;
+    return false;
 }
 
 //  Deletes ended tasks of a group whose retention time is over. Before dead tasks in excess
 //  of max_dead are deleted, the clients that wait for the end of these tasks are notified.
+//  Tasks that are due but needed wait for the next sweep.
 
 static void
 s_sweep_group (s_sweep_t *self, uint32_t slot)
 {
+    static const ends_list_t oldest_first [] = {ENDS_SPARED, ENDS_RESULTS, ENDS_SPARED_DEAD,
+                                                ENDS_OLD_DEAD, ENDS_DEAD};
     core_t *core = self->core;
-    group_t *group = row_group (core, slot);
+    ends_t *ends = &row_group (core, slot)->ends;
     uint64_t most = GROUPS_SETTING (&core->groups, slot, max_dead);
-    bool many = most > 0 && group->dead.count > most;
-    bool waits = many && core->watches.told.head;
-    bool more = s_sweep_list (self, group, &group->ended, UINT64_MAX);
-    more |= s_sweep_list (self, group, &group->results, UINT64_MAX);
-    more |= s_sweep_list (self, group, &group->dead, many && !waits ? most : UINT64_MAX);
+    bool many = most > 0 && ends->single_dead > most;
+    bool more = many && core->watches.told.head;
+    self->most = many && !more ? most : UINT64_MAX;
+    self->next = CORE_NEVER;
+    for (size_t index = 0; index < ENDS_LISTS; index++) {
+        bool has_more = s_sweep_list (self, ends, oldest_first [index]);
+        if (has_more && oldest_first [index] >= ENDS_OLD_DEAD)
+            self->most = UINT64_MAX;  //  The surplus must not be taken from later tasks
+        more |= has_more;
+    }
+    if (self->next <= self->now || (many && ends->single_dead > most))
+        self->next = self->now + CORE_SWEEP_MS;
     //  A group with more to delete lets the other groups that are due go first
-    groups_sweep_at (&core->groups, slot,
-                     more || waits ? self->now
-                                   : s_next_sweep (core, self->now, group, most));
+    groups_sweep_at (&core->groups, slot, more ? self->now : self->next);
     self->work += DROP_WORK;
 }
 
@@ -119,7 +116,7 @@ bool
 retention_sweep (core_t *core, int64_t now)
 {
     const stint_heap_t *due = &core->groups.sweeps;
-    s_sweep_t self = {core, now, 0};
+    s_sweep_t self = {.core = core, .now = now};
     s_sweep_producers (core, now);
     while (due->count > 0 && row_group (core, due->slots [0])->sweep_at <= now) {
         if (self.work >= LOOKS_MAX)
@@ -135,7 +132,7 @@ retention_sweep (core_t *core, int64_t now)
 static int64_t
 s_first_until (const core_t *core, const task_list_t *list)
 {
-    return list->head ? room_kept_until (core, row_task (core, list->head)) : CORE_NEVER;
+    return list->head ? core_kept_until (core, row_task (core, list->head)) : CORE_NEVER;
 }
 
 static void
@@ -202,9 +199,8 @@ void
 retention_recovered (core_t *core)
 {
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
-        group_t *group = row_group (core, slot);
-        s_sort (core, &group->ended);
-        s_sort (core, &group->results);
-        s_sort (core, &group->dead);
+        ends_t *ends = &row_group (core, slot)->ends;
+        s_sort (core, &ends->lists [ENDS_RESULTS]);
+        s_sort (core, &ends->lists [ENDS_DEAD]);
     }
 }

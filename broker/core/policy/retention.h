@@ -1,9 +1,9 @@
 //  retention: deletes ended tasks and silent producers whose time is over
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Each group lists its ended tasks in the order of their ends. A heap orders the groups by
-//  the time at which their first task may expire, so a sweep visits only the groups that
-//  have something to delete.
+//  Each group lists its ended tasks in the order of their ends (ends.h). A heap orders the
+//  groups by the time at which their first task may expire, so a sweep visits only the
+//  groups that have something to delete.
 
 #ifndef BROKER_RETENTION_H
 #define BROKER_RETENTION_H

@@ -6,35 +6,27 @@
 //  deleted in this order:
 //
 //      tasks      of the group at its own limit, or else of the largest one (victim.h):
-//                 done and cancelled tasks without a batch, by their end; results of
-//                 batches that no client collects; dead tasks without a batch
+//                 done and cancelled tasks by their end, then dead tasks (evictable.h)
 //      batches    batches without tasks, then batches that no client collects
 //      groups     least recently used first; without settings, description, workers and
 //                 unfinished tasks
 //      producers  clients that said goodbye, then clients silent for ROOM_PUSH_MS
 //
-//  The result of a task is kept while another task depends on it, a client is about to be
-//  notified of it or collects it, or the batch of the task still runs. Each deletion is
-//  recorded in the journal. The search for entries to delete moves entries that are still
-//  needed to the end of their list, at most ROOM_LOOKS entries in each call.
+//  A task that is needed (needed.h) stays. Each deletion is recorded in the journal.
 
 #ifndef BROKER_ROOM_H
 #define BROKER_ROOM_H
 
 #include "broker/core/state/state.h"
 
-#define ROOM_FRESH_MS 250   //  Time that a result is kept for a client that is about to ask
 #define ROOM_PUSH_MS 60000  //  Time in which a silent producer may repeat a push
-#define ROOM_COLLECT_MS 60000  //  Time in which a lost collector may return
-#define ROOM_BATCH_MS 3600000  //  Time in which an open batch may get more tasks
-#define ROOM_LOOKS 256         //  Most needed entries skipped in one search
-#define ROOM_TASKS 4096        //  Most tasks deleted for one push
 
 //  room_for_tasks returns true when a group has room for the tasks of a push of `bytes`
 //  bytes; group 0 stands for a new group. room_for_producer returns true when the table of
 //  producers has room for the sender of the push. Entries that can be deleted count as
 //  room. They are deleted only by room_make, after the push was accepted, because a refused
-//  push must not delete anything. Between the push and room_make, the tables may exceed
+//  push must not delete anything; only one that needs more than EVICTABLE_TASKS evictions
+//  begins with them. Between the push and room_make, the tables may exceed
 //  their limits. The memory budget evicts ahead of need instead.
 bool room_for_tasks (core_t *core, int64_t now, uint32_t group, const stint_message_t *push,
                      uint64_t bytes);
@@ -60,9 +52,6 @@ bool room_make_memory (core_t *core, int64_t now);
 bool room_for_bytes (core_t *core, uint64_t bytes);
 bool room_make_bytes (core_t *core, int64_t now);
 
-//  Returns true while a client may collect results of a batch, or a task needs them.
-bool room_is_wanted (const core_t *core, int64_t now, const batch_t *batch);
-
 //  Notes that a client said goodbye, so that it does not return for results. The record of
 //  the client's last push can then be deleted, if the push was durable and so may have been
 //  answered.
@@ -78,10 +67,5 @@ bool room_has_batch (core_t *core, int64_t now);
 bool room_for_group (core_t *core, int64_t now, uint32_t spared);
 //  Returns true when room_for_group would return true, but deletes nothing.
 bool room_has_group (core_t *core, int64_t now);
-
-//  Return when a task has ended, and when the task will be deleted according to the present
-//  keep_results of its group.
-int64_t room_ended_at (const core_t *core, const task_t *task);
-int64_t room_kept_until (const core_t *core, const task_t *task);
 
 #endif

@@ -6,7 +6,6 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/permission.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/state/reserved_record.h"
 #include "common/proto/stint_fields.h"
 
@@ -88,7 +87,7 @@ s_over_at (const core_t *core, int64_t now, const record_token_t *token)
         const task_t *task = row_task (core, slot);
         if (slot && !task_ended (task->state))
             return CORE_NEVER;
-        int64_t at = slot ? room_ended_at (core, task) : now;
+        int64_t at = slot ? core_ended_at (core, task) : now;
         last = at > last ? at : last;
     }
     return last + (int64_t) token->keep;

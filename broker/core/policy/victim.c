@@ -19,40 +19,38 @@ s_is_dead (uint32_t rank)
 }
 
 static uint64_t
-s_key (const core_t *core, uint32_t rank)
+s_key (const core_t *core, ranking_by_t by, uint32_t rank)
 {
     const group_t *group = row_group (core, s_group (rank));
     uint64_t use = group_ended (group);
-    if (core->ranking.by == RANKING_BYTES)
+    if (by == RANKING_BYTES)
         use = use * JOURNAL_OVERHEAD + group->bytes - group->unfinished_bytes;
     return (s_is_dead (rank) ? 2 * USE_MAX : USE_MAX) - use;
 }
 
 static void
-s_add (core_t *core, uint32_t rank)
+s_add (core_t *core, ranking_by_t by, uint32_t rank)
 {
-    ranking_t *self = &core->ranking;
-    self->ranks [rank].key = s_key (core, rank);
+    ranking_t *self = &core->rankings [by];
+    self->ranks [rank].key = s_key (core, by, rank);
     rank_heap_push (&self->heap, self->ranks, rank);
 }
 
 static void
 s_measure_all (core_t *core, int64_t now, ranking_by_t by)
 {
-    ranking_t *self = &core->ranking;
+    ranking_t *self = &core->rankings [by];
     uint32_t groups = core->groups.groups.used;
     self->ranks = stint_resize (self->ranks, 2 * ((size_t) groups + 1) * sizeof (rank_t));
     self->heap.count = 0;
-    self->by = by;
     self->ranked_at = now;
     self->left = groups / GROUPS_PER_EVICTION;
     for (uint32_t slot = 1; slot <= groups; slot++) {
         const group_t *group = row_group (core, slot);
-        //  The batches of a group can have ended tasks of other groups
-        if (group_ended (group) > group->dead.count || group->batches.count > 0)
-            s_add (core, 2 * slot);
-        if (group->dead.count > 0)
-            s_add (core, 2 * slot + 1);
+        if (group_ended (group) > group->counts [STINT_DEAD])
+            s_add (core, by, 2 * slot);
+        if (group->counts [STINT_DEAD] > 0)
+            s_add (core, by, 2 * slot + 1);
     }
 }
 
@@ -69,8 +67,8 @@ s_is_outdated (const ranking_t *self, int64_t now)
 uint32_t
 victim_choose (core_t *core, int64_t now, ranking_by_t by, victim_find_fn *find)
 {
-    ranking_t *self = &core->ranking;
-    if (self->left == 0 || self->by != by)
+    ranking_t *self = &core->rankings [by];
+    if (self->left == 0)
         s_measure_all (core, now, by);
     for (;;) {
         if (s_is_outdated (self, now))
@@ -78,7 +76,7 @@ victim_choose (core_t *core, int64_t now, ranking_by_t by, victim_find_fn *find)
         if (self->heap.count == 0)
             return 0;
         uint32_t rank = self->heap.slots [0];
-        bool has_changed = self->ranks [rank].key != s_key (core, rank);
+        bool has_changed = self->ranks [rank].key != s_key (core, by, rank);
         uint32_t task =
             has_changed ? 0 : find (core, now, s_group (rank), s_is_dead (rank));
         if (task) {
@@ -87,6 +85,6 @@ victim_choose (core_t *core, int64_t now, ranking_by_t by, victim_find_fn *find)
         }
         rank_heap_remove (&self->heap, self->ranks, rank);
         if (has_changed)
-            s_add (core, rank);
+            s_add (core, by, rank);
     }
 }

@@ -13,7 +13,6 @@
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/revoke.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/undecided.h"
 #include "broker/core/query/explain_gate.h"
@@ -396,9 +395,9 @@ s_ended (explain_t *self)
     const task_t *task = self->task;
     if (!task_ended (task->state))
         return;
-    int64_t at = room_ended_at (self->core, task);
+    int64_t at = core_ended_at (self->core, task);
     at = at < task->at ? task->at : at > self->now ? self->now : at;
-    uint64_t left = query_span (self->now, room_kept_until (self->core, task));
+    uint64_t left = query_span (self->now, core_kept_until (self->core, task));
     const char *state = stint_state_name ((stint_state_t) task->state);
     explain_add (self, "it ended ");
     stint_words_span (&self->words, query_span (at, self->now));

@@ -12,7 +12,6 @@
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/permission.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/policy/scale.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/policy/unique_key.h"
@@ -42,7 +41,7 @@ s_ago (const core_t *core, uint32_t slot, int64_t now)
 {
     const task_t *task = row_task (core, slot);
     bool dead = task->state == STINT_DEAD;
-    return query_span (dead ? room_ended_at (core, task) : retrying_failed_at (core, slot),
+    return query_span (dead ? core_ended_at (core, task) : retrying_failed_at (core, slot),
                        now);
 }
 
@@ -532,7 +531,7 @@ s_last_end (const core_t *core, const batch_t *batch)
     uint32_t last [] = {batch->outcomes.tail, batch->passed.tail};
     int64_t at = batch->opened;
     for (size_t index = 0; index < 2; index++) {
-        int64_t end = last [index] ? room_ended_at (core, &tasks [last [index]]) : at;
+        int64_t end = last [index] ? core_ended_at (core, &tasks [last [index]]) : at;
         at = end > at ? end : at;
     }
     return at;

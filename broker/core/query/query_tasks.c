@@ -5,7 +5,6 @@
 #include "broker/core/apply/retrying.h"
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/permission.h"
-#include "broker/core/policy/room.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/query/fields_status.h"
 #include "broker/core/query/query_inside.h"
@@ -103,7 +102,7 @@ s_ended (core_t *core, const task_t *task, int64_t now)
 {
     if (!task_ended (task->state))
         return;
-    int64_t at = room_ended_at (core, task);
+    int64_t at = core_ended_at (core, task);
     query_number (&core->state, FIELD_ENDED,
                   query_span (at < task->at ? task->at : at, now));
 }
@@ -319,7 +318,7 @@ s_fits (const core_t *core, const s_options_t *options, const task_t *task)
     return (options->function.size == 0
             || (function && word_is (options->function, function->name)))
            && task->at <= options->until
-           && (!task_ended (task->state) || room_ended_at (core, task) >= options->from);
+           && (!task_ended (task->state) || core_ended_at (core, task) >= options->from);
 }
 
 //  Returns the number behind the last task that a list can have.

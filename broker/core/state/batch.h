@@ -4,6 +4,7 @@
 #ifndef STATE_BATCH_H
 #define STATE_BATCH_H
 
+#include "broker/core/state/gone.h"
 #include "broker/core/state/group_note.h"
 #include "broker/core/state/task.h"
 #include "common/containers/stint_table.h"
@@ -84,6 +85,7 @@ typedef struct {
     uint64_t most;         //  Dead tasks at which the batch aborts; 0: never
     uint32_t flags;        //  State flags: see above
     batch_age_t age;       //  Decides when the batch is deleted to make room
+    gone_counts_t gone;    //  Its tasks that were deleted since the broker started
     batch_pause_t pause;   //  State of a pause, and the tasks set aside
     char labels [BATCH_LABELS_MAX + 1];  //  Labels, chosen by the client
     uint64_t collected;                  //  Cursor: outcomes up to this place are collected

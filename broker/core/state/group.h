@@ -5,6 +5,8 @@
 #define BROKER_GROUP_H
 
 #include "broker/core/state/demand.h"
+#include "broker/core/state/ends.h"
+#include "broker/core/state/gone.h"
 #include "broker/core/state/group_note.h"
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/kind.h"
@@ -34,13 +36,12 @@ typedef struct {
     lane_turns_t turns [TERMS_PRIORITIES];  //  Runnable lanes without a need, by priority
     need_met_t met;                         //  Needs with runnable lanes and free workers
     prefer_group_t prefers;                 //  Tasks that prefer workers
-    task_list_t dead;       //  Dead tasks without a batch, in order of their end
-    task_list_t ended;      //  Other ended tasks without a batch, in order of their end
-    task_list_t results;    //  Ended tasks of batches, in order of their end
-    uint32_t sweep_place;   //  Index in the heap of groups by `sweep_at`
-    int64_t sweep_at;       //  No ended task is due for deletion before this time
-    stint_list_t batches;   //  Batches of the group
-    stint_node_t age_node;  //  Link in the list of all groups, by last use
+    ends_t ends;                            //  Ended tasks
+    gone_cut_t cuts [2];            //  Latest evictions: of other tasks, and of dead ones
+    uint32_t sweep_place;           //  Index in the heap of groups by `sweep_at`
+    int64_t sweep_at;               //  No ended task is due for deletion before this time
+    stint_list_t batches;           //  Batches of the group
+    stint_node_t age_node;          //  Link in the list of all groups, by last use
     uint32_t counts [TASK_STATES];  //  Tasks by state
     uint64_t bytes;                 //  Bytes of all payloads and results
     uint64_t unfinished_bytes;      //  Those of the payloads of unfinished tasks
@@ -119,6 +120,7 @@ typedef struct {
     prefers_t prefers;           //  Preferred workers of tasks of all groups
     group_dry_t dry;             //  Groups without a token, by the time of the next one
     lane_bucket_dry_t dry_keys;  //  Empty buckets of keys, by the time of the next token
+    uint32_t ended;              //  Ended tasks of all groups
     uint32_t hand;               //  Bucket at which the next search for full ones begins
     record_settings_t defaults;  //  Default settings
     uint64_t salt;               //  Salt of the hashes of names
@@ -166,7 +168,8 @@ uint32_t group_held (const group_t *self);
 static inline uint32_t
 group_ended (const group_t *self)
 {
-    return self->ended.count + self->dead.count + self->results.count;
+    return self->counts [STINT_DONE] + self->counts [STINT_DEAD]
+           + self->counts [STINT_CANCELLED];
 }
 
 //  Returns how many ready tasks of the group wait for a worker.

@@ -12,7 +12,8 @@
 
 typedef enum {
     RANKING_TASKS,
-    RANKING_BYTES
+    RANKING_BYTES,
+    RANKINGS
 } ranking_by_t;
 
 //  Each group has two ranks: one for its dead tasks, and one for its other ended tasks.
@@ -27,7 +28,6 @@ STINT_HEAP_DEFINE (rank_heap, rank_t, key, place);
 typedef struct {
     rank_t *ranks;      //  By twice the slot of the group, plus one for its dead tasks
     rank_heap_t heap;   //  Ranks that may have a task to evict
-    ranking_by_t by;    //  Resource of the keys
     int64_t ranked_at;  //  When all groups were last measured
     uint32_t left;      //  Evictions until they are measured again
 } ranking_t;

@@ -81,6 +81,14 @@ typedef struct {
     bool is_tight;        //  A push has found little room, and room_make_bytes is not done
 } store_use_t;
 
+//  State of the search for tasks to evict: see evictable.h.
+
+typedef struct {
+    uint32_t group;  //  Group at which the next search in all groups begins
+    uint32_t looks;  //  Needed tasks and empty groups that searches may still skip
+    int64_t at;      //  When `looks` was last replenished
+} room_search_t;
+
 //  State of the memory budget: see memory_budget.h.
 
 typedef struct {
@@ -159,25 +167,26 @@ struct core {
     bool closed;       //  The journal ends with RECORD_CLOSED
 
     //  Not durable
-    reasons_t reasons;        //  Dead tasks by the reason of their failure
-    reasons_t retrying;       //  Tasks whose last attempt has failed: see retrying.h
-    functions_t functions;    //  Functions that the payloads of tasks call
-    tallies_t tallies;        //  Tasks whose steps wait, by the names of these steps
-    revoked_t revoked;        //  Cancelled attempts whose programs may still run
-    task_past_t runs;         //  Attempts of tasks in logged batches
-    lock_times_t lock_times;  //  How long locks are usually held
-    journal_t *journal;       //  Receives the records
-    core_fetch_fn *fetch;     //  Reads blocks that are not in memory; or null
-    core_fetch_fn *peek;      //  The same, without loading and checking the block
-    void *fetch_argument;     //  Last argument of `fetch` and `peek`
-    disk_space_t disk;        //  Free space of the engine
-    store_use_t store;        //  Use of limits.store_max
-    memory_use_t memory;      //  Use of the memory budget
-    ranking_t ranking;        //  Groups by the use of their ended tasks
-    uint32_t giver;           //  Group at which the next search for evictable tasks begins
-    state_limits_t limits;    //  Configured limits
-    sessions_t sessions;      //  Connected peers
-    pools_t pools;            //  Peers that start workers
+    reasons_t reasons;              //  Dead tasks by the reason of their failure
+    reasons_t retrying;             //  Tasks whose last attempt has failed: see retrying.h
+    functions_t functions;          //  Functions that the payloads of tasks call
+    tallies_t tallies;              //  Tasks whose steps wait, by the names of these steps
+    revoked_t revoked;              //  Cancelled attempts whose programs may still run
+    task_past_t runs;               //  Attempts of tasks in logged batches
+    lock_times_t lock_times;        //  How long locks are usually held
+    journal_t *journal;             //  Receives the records
+    core_fetch_fn *fetch;           //  Reads blocks that are not in memory; or null
+    core_fetch_fn *peek;            //  The same, without loading and checking the block
+    void *fetch_argument;           //  Last argument of `fetch` and `peek`
+    disk_space_t disk;              //  Free space of the engine
+    store_use_t store;              //  Use of limits.store_max
+    memory_use_t memory;            //  Use of the memory budget
+    ranking_t rankings [RANKINGS];  //  Groups by the use of their ended tasks
+    room_search_t search;           //  Search for tasks to evict
+    gone_ring_t gone;               //  Why recent tasks were deleted
+    state_limits_t limits;          //  Configured limits
+    sessions_t sessions;            //  Connected peers
+    pools_t pools;                  //  Peers that start workers
     right_t **rights;         //  Rights by session; null: the session may do everything
     right_t crowded;          //  Rights of sessions above their key's max_sessions
     right_find_fn *find_key;  //  Finds keys that need not have a session; or null
@@ -375,6 +384,46 @@ static inline locker_t *
 row_locker (const core_t *core, uint64_t slot)
 {
     return &core->locks.lockers.pool [slot];
+}
+
+//  Returns when a task has ended.
+
+static inline int64_t
+core_ended_at (const core_t *core, const task_t *task)
+{
+    int64_t kept = (int64_t) task->kept_for * TASK_KEPT_MS;
+    if (kept == 0)
+        kept = (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
+    return task->until - kept;
+}
+
+//  Returns when the retention of an ended task is over, by the present settings.
+
+static inline int64_t
+core_kept_until (const core_t *core, const task_t *task)
+{
+    return core_ended_at (core, task)
+           + (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
+}
+
+//  Returns when an ended task is deleted, or before that becomes an old dead task.
+
+static inline int64_t
+core_due_at (const core_t *core, const task_t *task)
+{
+    return core_kept_until (core, task);
+}
+
+//  Returns true when that time has come. In a batch that keeps its results, their retention
+//  begins when the batch is complete.
+
+static inline bool
+core_is_due (const core_t *core, int64_t now, const task_t *task)
+{
+    const batch_t *batch = row_batch (core, task->batch);
+    return core_due_at (core, task) <= now
+           && !batch_keeps (batch, now,
+                            GROUPS_SETTING (&core->groups, batch->group, keep_results));
 }
 
 //  Returns the time from which a ready task has waited to begin: its push, its retry, the

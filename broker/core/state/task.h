@@ -43,13 +43,14 @@ typedef struct {
     uint16_t attempts;   //  Attempts begun
     uint16_t failures;   //  Attempts that count as failures
     uint16_t lost;       //  Attempts that were lost with their worker
-    uint8_t state : 4;   //  State, a stint_state_t
+    uint8_t state : 3;   //  State, a stint_state_t
+    bool old : 1;        //  The task is dead, and past keep_results: see ends.h
     bool steps : 1;      //  The task has steps: see steps/state.h
     bool watched : 1;    //  A client waits for the end of the task
     bool tried : 1;      //  The task has failed attempts: see task_past.h
     bool waits : 1;      //  The task has dependencies, ended ones included
-    bool apart : 1;      //  The task is a suspect in no lane (ready), or waits for the
-                         //  retry budget in no heap (delayed)
+    bool apart : 1;      //  The task is a suspect in no lane (ready), waits for the
+                         //  retry budget in no heap (delayed), or is spared (ended)
     uint8_t blame : 4;   //  0: no suspect; otherwise 1 and the number of workers that the
                          //  task killed: see quarantine.h
     bool recap : 1;      //  The task is done, and has a recap: see steps/recap.h
@@ -68,6 +69,8 @@ typedef struct {
 #define TASK_KEPT_MS 10
 
 #define TASK_STATES (STINT_BLOCKED + 1)
+
+_Static_assert(TASK_STATES <= 8, "the state of a task has three bits");
 
 //  Sets the time of the push.
 static inline void

@@ -50,7 +50,7 @@ s_look (void)
 static uint32_t
 s_held (void)
 {
-    return s_rig->core->groups.groups.pool [1].dead.count;
+    return s_rig->core->groups.groups.pool [1].ends.single_dead;
 }
 
 Test (core_dead, the_oldest_go_and_others_that_have_ended_stay)

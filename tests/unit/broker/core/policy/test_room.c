@@ -1,6 +1,7 @@
 //  test_room: a full table evicts the oldest entry that is no longer needed
 //  SPDX-License-Identifier: MPL-2.0
 
+#include "broker/core/policy/evictable.h"
 #include "broker/core/policy/room.h"
 #include "tests/support/check.h"
 #include "tests/support/core_fixture.h"
@@ -41,7 +42,7 @@ static void
 s_finish (uint64_t id)
 {
     rig_result (s_rig, s_worker, id, rig_task (s_rig, id)->fence, 0, "loaf", 0);
-    rig_pass (s_rig, ROOM_FRESH_MS);
+    rig_pass (s_rig, EVICTABLE_FRESH_MS);
     rig_beat (s_rig, s_worker);
     rig_beat (s_rig, s_client);
 }
@@ -136,17 +137,35 @@ s_seal_batch (void)
 
 Test (room, a_result_stays_until_its_client_can_have_asked_for_it)
 {
+    rig_push (s_rig, s_client, "bread", 1, 10, "flour");
+    rig_result (s_rig, s_worker, 10, rig_task (s_rig, 10)->fence, 0, "loaf", 0);
+    cr_assert_not (s_push_and_leave (8, "cake"));
+    rig_pass (s_rig, EVICTABLE_FRESH_MS);
+    cr_assert (s_push_and_leave (9, "cake"));
+    cr_assert (!rig_task (s_rig, 10));
+}
+
+Test (room, the_oldest_result_goes_first_whether_it_has_a_batch_or_not)
+{
     s_push_batch (1, 9);
     s_seal_batch ();
     rig_push (s_rig, s_client, "bread", 1, 1, "flour");
-    for (uint64_t id = 1; id <= 9; id++)
+    for (uint64_t id = 1; id <= 10; id++)
         s_finish (id);
-    rig_result (s_rig, s_worker, 10, rig_task (s_rig, 10)->fence, 0, "loaf", 0);
     cr_assert (s_push_and_leave (8, "cake"));
-    cr_assert (rig_task (s_rig, 10) && !rig_task (s_rig, 1), "a result of the batch left");
-    rig_pass (s_rig, ROOM_FRESH_MS);
-    cr_assert (s_push_and_leave (9, "cake"));
-    cr_assert (!rig_task (s_rig, 10) && rig_task (s_rig, 2));
+    cr_assert (!rig_task (s_rig, 1) && rig_task (s_rig, 2) && rig_task (s_rig, 10));
+}
+
+Test (room, a_dead_task_of_a_batch_goes_after_its_results)
+{
+    s_push_batch (1, 10);
+    s_seal_batch ();
+    rig_result (s_rig, s_worker, 1, rig_task (s_rig, 1)->fence, 3, "burnt", 0);
+    for (uint64_t id = 2; id <= 10; id++)
+        s_finish (id);
+    cr_assert_eq (rig_task (s_rig, 1)->state, STINT_DEAD);
+    cr_assert (s_push_and_leave (8, "cake"));
+    cr_assert (rig_task (s_rig, 1) && !rig_task (s_rig, 2));
 }
 
 Test (room, results_of_a_batch_stay_while_it_goes_on_and_give_way_when_nobody_collects_it)
@@ -227,7 +246,7 @@ Test (room, groups_without_settings_make_room_for_others)
         name [5] = (char) letter;
         cr_assert (s_push_and_leave ((uint64_t) letter, name), "%s", name);
         rig_ask (s_rig, s_client, STP_CANCEL, "i", s_rig->core->next_id - 1, 0, 0);
-        rig_pass (s_rig, ROOM_FRESH_MS);
+        rig_pass (s_rig, EVICTABLE_FRESH_MS);
         rig_beat (s_rig, s_worker);
         rig_beat (s_rig, s_client);
     }

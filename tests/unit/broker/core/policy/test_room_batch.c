@@ -1,7 +1,7 @@
 //  test_room_batch: a BATCH that does not fit evicts no entry
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/policy/room.h"
+#include "broker/core/policy/needed.h"
 #include "tests/support/core_fixture.h"
 
 #include <criterion/criterion.h>
@@ -15,7 +15,7 @@ s_begin (void)
     state_limits_t limits = rig_limits ();
     limits.batches = 3;
     limits.tasks = 5;
-    limits.defaults.keep_results = 2 * ROOM_BATCH_MS;
+    limits.defaults.keep_results = 2 * NEEDED_BATCH_MS;
     s_rig = rig_new (&limits);
     s_client = rig_open (s_rig);
 }
@@ -88,7 +88,7 @@ Test (room_batch, results_make_no_room_for_a_push_into_their_batch)
         s_push_as (77, id, 1);
         rig_result (s_rig, worker, id, rig_task (s_rig, id)->fence, 0, "loaf", 0);
     }
-    rig_pass (s_rig, ROOM_BATCH_MS);
+    rig_pass (s_rig, NEEDED_BATCH_MS);
     s_client = rig_open (s_rig);
     s_push_as (78, 1, 1);
     cr_assert (rig_hear (s_rig, s_client, STP_FULL));

@@ -2,7 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/policy/disk_reserve.h"
-#include "broker/core/policy/room.h"
+#include "broker/core/policy/evictable.h"
 #include "tests/support/core_fixture.h"
 
 #include <criterion/criterion.h>
@@ -60,7 +60,7 @@ s_end_task (const char *group, size_t size)
 {
     cr_assert (s_push (group, size), "push %lu", s_pushed + 1);
     rig_ask (s_rig, s_client, STP_CANCEL, "i", s_pushed, 0, 0);
-    rig_pass (s_rig, ROOM_FRESH_MS);
+    rig_pass (s_rig, EVICTABLE_FRESH_MS);
 }
 
 static void

@@ -1,14 +1,15 @@
 //  test_victim: a limit of the broker costs the group that uses most its ended tasks
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/policy/room.h"
+#include "broker/core/policy/evictable.h"
+#include "broker/core/policy/needed.h"
 #include "tests/support/core_fixture.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#define TASKS 300                              //  The limit of the broker
-#define BATCHES (ROOM_TASKS + 2 * ROOM_LOOKS)  //  More than one search looks at
+#define TASKS 300     //  The limit of the broker
+#define BATCHES 4608  //  Many more than a search for a batch looks at
 
 static rig_t *s_rig;
 static uint32_t s_client;
@@ -51,7 +52,7 @@ s_end_tasks (const char *group, uint32_t count)
     s_push (group, count);
     for (uint64_t id = s_pushed - count + 1; id <= s_pushed; id++)
         rig_ask (s_rig, s_client, STP_CANCEL, "i", id, 0, 0);
-    rig_pass (s_rig, ROOM_FRESH_MS);
+    rig_pass (s_rig, EVICTABLE_FRESH_MS);
 }
 
 static uint32_t
@@ -126,8 +127,8 @@ Test (victim, the_results_of_a_batch_are_found_behind_thousands_of_empty_batches
     rig_send (s_rig, s_client);
     for (uint64_t id = 1; id <= TASKS; id++)
         rig_ask (s_rig, s_client, STP_CANCEL, "i", id, 0, 0);
-    rig_set (s_rig, s_client, "bread", "keep_results", 2 * (uint64_t) ROOM_BATCH_MS);
-    rig_pass (s_rig, ROOM_BATCH_MS);
+    rig_set (s_rig, s_client, "bread", "keep_results", 2 * (uint64_t) NEEDED_BATCH_MS);
+    rig_pass (s_rig, NEEDED_BATCH_MS);
     s_push ("cake", 10);
     cr_assert_eq (s_count_ended ("bread"), TASKS - 10);
 }
