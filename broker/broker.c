@@ -288,8 +288,10 @@ broker_totals (const broker_t *self)
 }
 
 void
-broker_set_defaults (broker_t *self, const record_settings_t *defaults)
+broker_set_defaults (broker_t *self, const record_settings_t *defaults,
+                     state_presets_t presets)
 {
+    core_set_presets (self->core, presets);
     history_defaults (self->core, stint_clock_now (&self->clock), defaults);
     core_set_defaults (self->core, defaults);
 }

@@ -73,7 +73,8 @@ void broker_destroy (broker_t **self_p);
 int broker_run (broker_t *self, int control_fd, broker_control_fn *control, void *argument);
 
 //  Changes the default settings of groups. For control functions.
-void broker_set_defaults (broker_t *self, const record_settings_t *defaults);
+void broker_set_defaults (broker_t *self, const record_settings_t *defaults,
+                          state_presets_t presets);
 
 //  Returns the ROUTER socket, so that tests can check its options.
 void *broker_socket (const broker_t *self);

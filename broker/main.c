@@ -235,7 +235,7 @@ s_reload (s_main_t *self, broker_t *broker)
     stint_config_compare (before, config, s_on_change, NULL);
     record_settings_t defaults = settings_defaults (config);
     if (broker)
-        broker_set_defaults (broker, &defaults);
+        broker_set_defaults (broker, &defaults, settings_presets (config));
     stint_log_set_level (stint_log_level (stint_config_text (config, "log/level")));
     stint_log (STINT_LOG_INFO, "config.reloaded");
     stint_config_destroy (&self->latest);
@@ -417,7 +417,7 @@ s_serve_clients (s_main_t *self, const broker_options_t *options, uint64_t files
     }
     if (self->latest) {
         record_settings_t defaults = settings_defaults (self->latest);
-        broker_set_defaults (broker, &defaults);
+        broker_set_defaults (broker, &defaults, settings_presets (self->latest));
     }
     code = s_leave_cluster (options);
     if (!code) {

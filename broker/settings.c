@@ -280,6 +280,13 @@ settings_defaults (const stint_config_t *config)
     return s_settings (config, "group_defaults");
 }
 
+state_presets_t
+settings_presets (const stint_config_t *config)
+{
+    return (state_presets_t){!stint_config_given (config, "group_defaults/keep_results"),
+                             !stint_config_given (config, "group_defaults/keep_dead")};
+}
+
 static broker_group_t
 s_group (const stint_config_t *config, const char *name)
 {
@@ -310,6 +317,7 @@ s_limits (const stint_config_t *config, bool ephemeral)
         .store_max = ephemeral ? 0 : s_number (config, "store/size_max") / 2,
         .memory_max = ephemeral ? UINT64_MAX : s_number (config, "limits/memory"),
         .defaults = settings_defaults (config),
+        .presets = settings_presets (config),
     };
     uint64_t budget = s_number (config, "limits/memory_budget");
     budget = budget ? budget : host_memory_limit ("");

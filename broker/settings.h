@@ -39,4 +39,7 @@ bool settings_cluster_key (const broker_options_t *options, stint_key_t *key, ch
 //  Returns the default settings of groups, for a reload.
 record_settings_t settings_defaults (const stint_config_t *config);
 
+//  Returns which of these defaults the configuration leaves out.
+state_presets_t settings_presets (const stint_config_t *config);
+
 #endif

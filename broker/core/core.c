@@ -66,6 +66,7 @@ core_new (const state_limits_t *limits, uint64_t seed)
     tasks_init (&self->tasks, tasks);
     groups_init (&self->groups, limits->groups, &self->tasks.tasks, limits->sessions,
                  &limits->defaults, salt);
+    self->groups.presets = limits->presets;
     self->groups.prefers.words_max = memory_budget_words (limits);
     batches_init (&self->batches, limits->batches, salt);
     producers_init (&self->producers, limits->producers + 1, limits->sessions, salt);
@@ -144,6 +145,12 @@ core_destroy (core_t **self_p)
     journal_destroy (&self->journal);
     free (self);
     *self_p = NULL;
+}
+
+void
+core_set_presets (core_t *self, state_presets_t presets)
+{
+    self->groups.presets = presets;
 }
 
 void
@@ -316,6 +323,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     self->next_id += lives * CORE_ID_AHEAD;
     self->replaying = false;
     self->history.crashed = !self->closed && self->epoch > 0;
+    self->groups.keeps_dead |= self->epoch == 0 && self->groups.defaults.keep_dead > 0;
     apply_lost_steps (self);
     self->bodies.count = 0;
     self->epoch = epoch;
@@ -334,7 +342,7 @@ core_recovered (core_t *self, int64_t now, uint64_t epoch)
     roster_await (&self->roster, true);
     self->awaiting = self->roster.awaited > 0;
     dependency_recovered (self);
-    retention_recovered (self);
+    retention_recovered (self, now);
     function_count_recovered (self);
     journal_start (self->journal, epoch);
     journal_mark (self->journal, now, self->next_id, self->batches.next_id);

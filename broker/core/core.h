@@ -30,6 +30,9 @@ void core_destroy (core_t **self_p);
 //  Changes the default settings of groups.
 void core_set_defaults (core_t *self, const record_settings_t *defaults);
 
+//  Says which of the defaults that core_set_defaults gets next are not configured.
+void core_set_presets (core_t *self, state_presets_t presets);
+
 //  Creates a group, or changes those of its settings that are not zero. Does nothing when
 //  there are too many groups.
 //  Settings for which a broker of the cluster is too old are left out. Returns null, or a

@@ -352,7 +352,7 @@ s_pass_empty (stint_batch_t *self)
     if (++self->empty <= self->again)
         return STINT_ERR_PENDING;
     stint_batch_fail (self, STINT_ERR_INVALID,
-                      "some of its results were deleted: they were dropped, or "
+                      "some of its results were deleted: they were dropped or evicted, or "
                       "keep_results of the group has passed");
     return stint_batch_state (self);
 }

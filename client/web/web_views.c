@@ -226,8 +226,9 @@ s_group (stint_json_t *json, stint_client_t *client, const web_want_t *want)
     if (status != STINT_OK)
         return status;
     s_put_member (json, FIELD_GATES, answer);
-    query.what = "failures";
-    status = s_query_newer (client, &query, &answer);
+    stint_query_t failures = {
+        .what = "failures", .group = want->group, .state = STINT_DEAD};
+    status = s_query_newer (client, &failures, &answer);
     if (status != STINT_OK)
         return status;
     s_put_member (json, FIELD_FAILURES, answer);

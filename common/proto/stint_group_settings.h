@@ -96,6 +96,10 @@
     NUMBER (records, FLAG, STINT_YES, STINT_NO, STINT_NO, "yes", "", 21, "no",             \
             "keep the payload, attempts and log of each successful task")                  \
     NUMBER (late, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "0", "never", 22, "10m", \
-            "raise an alert when a ready task has waited for longer than this")
+            "raise an alert when a ready task has waited for longer than this")            \
+    NUMBER (keep_dead, DURATION, 1000, STINT_YEAR_MS, RECORD_SPAN_MAX, "7d", "", 23,       \
+            "30d",                                                                         \
+            "retention time of dead tasks; unless it is set, a keep_results that is set "  \
+            "holds for them too")
 
 #endif

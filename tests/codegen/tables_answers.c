@@ -20,6 +20,7 @@
 #define IF_PAUSED(name, value, meaning) ROW (name, "if it is paused or drains: " meaning)
 #define IF_FULL(name, value, meaning)                                                      \
     ROW (name, "after a push was refused for lack of room: " meaning)
+#define IF_CUT(name, value, meaning) ROW (name, "after evictions: " meaning)
 #define IF_RUNNING(name, value, meaning) ROW (name, "while tasks run: " meaning)
 #define IF_RETRIES(name, value, meaning)                                                   \
     ROW (name, "while tasks are retried or keep dying: " meaning)
@@ -68,6 +69,7 @@ table_answer_groups (FILE *out)
     PRINT (FIELDS_OF_RETRIES, IF_RETRIES);
     PRINT (FIELDS_OF_LONGEST, IF_RUNNING);
     PRINT (FIELDS_OF_FULL, IF_FULL);
+    PRINT (FIELDS_OF_CUT, IF_CUT);
     PRINT (FIELDS_OF_PUT_OFF, IF_PUT_OFF);
     PRINT (FIELDS_OF_RESTARTS, IF_RESTARTS);
     PRINT (FIELDS_OF_WAITS, IF_WAITS);
@@ -166,6 +168,7 @@ table_field_constants (FILE *out)
         NAMES (FIELDS_OF_RETRIES)
         NAMES (FIELDS_OF_LONGEST)
         NAMES (FIELDS_OF_FULL)
+        NAMES (FIELDS_OF_CUT)
         NAMES (FIELDS_OF_PUT_OFF)
         NAMES (FIELDS_OF_RESTARTS)
         NAMES (FIELDS_OF_WAITS)

@@ -65,6 +65,7 @@ s_groups (FILE *out)
     FIELDS_IF ("While tasks are retried or keep dying", FIELDS_OF_RETRIES);
     FIELDS_IF ("While tasks run", FIELDS_OF_LONGEST);
     FIELDS_IF ("After a limit has refused a push", FIELDS_OF_FULL);
+    FIELDS_IF ("While evictions have cut a retention short", FIELDS_OF_CUT);
     FIELDS_IF ("While tasks are deferred", FIELDS_OF_PUT_OFF);
     FIELDS_IF ("While tasks restart", FIELDS_OF_RESTARTS);
     FIELDS_IF ("While steps wait or need an operator", FIELDS_OF_WAITS);

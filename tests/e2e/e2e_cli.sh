@@ -204,7 +204,7 @@ run 64 group sett resize
 run 64 group set
 has err '^stint: group set: which group\?$'
 run 64 group set resize
-has err 'which setting\? there are max_tasks, max_bytes, max_attempts, backoff, backoff_max, keep_results, max_running, weight, key_running, key_tasks, key_bytes, time_limit, rate, burst, key_rate, key_burst, max_kills, max_dead, retry_budget, goal, put_off_max, records, late$'
+has err 'which setting\? there are max_tasks, max_bytes, max_attempts, backoff, backoff_max, keep_results, max_running, weight, key_running, key_tasks, key_bytes, time_limit, rate, burst, key_rate, key_burst, max_kills, max_dead, retry_budget, goal, put_off_max, records, late, keep_dead$'
 run 64 group set resize max_attempts=1001
 has err '^stint: "max_attempts=1001": max_attempts is a number from 1 to 1000, or 0 for'
 run 64 group set resize max_bytes=65T

@@ -54,7 +54,9 @@ s_refusal (const sim_t *self, const sim_refused_t *before, const sim_message_t *
 static void
 s_check_report (sim_t *self, const reply_t *refusal)
 {
-    if (!strstr (refusal->text, "limits/"))
+    //  The answer about an evicted task names the limit too, but no limit has refused it
+    if (!strstr (refusal->text, "limits/")
+        || (refusal->command == STP_ERROR && refusal->state == STINT_ERROR_NO_TASK))
         return;
     bool reported = false;
     for (stint_full_t table = 0; table < STINT_FULL_NONE; table++) {

@@ -441,9 +441,11 @@ s_on_returned (core_t *core, const record_returned_t *record)
 static void
 s_collect (core_t *core, uint32_t slot)
 {
-    if (!core->replaying)
-        gone_ring_put (&core->gone, core->next_id, row_task (core, slot)->id,
-                       GONE_COLLECTED);
+    const task_t *task = row_task (core, slot);
+    if (!core->replaying) {
+        gone_ring_put (&core->gone, core->next_id, task->id, GONE_COLLECTED);
+        row_batch (core, task->batch)->gone.fetched++;
+    }
     s_forget (core, slot);
 }
 

@@ -57,6 +57,8 @@ s_unlink_ended (core_t *core, uint32_t slot)
     task_t *task = row_task (core, slot);
     if (task->state == STINT_DEAD)
         reasons_take (&core->reasons, slot);
+    if (task->old && task->batch)
+        row_batch (core, task->batch)->old_dead--;
     ends_remove (&row_group (core, task->group)->ends, core->tasks.tasks.pool, slot);
     core->groups.ended--;
     task->due_place = 0;

@@ -363,6 +363,14 @@ s_on_clock (core_t *core, const record_clock_t *record)
 }
 
 static const char *
+s_on_keeps_dead (core_t *core, const record_keeps_dead_t *record)
+{
+    (void) record;
+    core->groups.keeps_dead = true;
+    return NULL;
+}
+
+static const char *
 s_on_jump (core_t *core, const record_jump_t *record)
 {
     if (record->fence < CORE_JUMP_MIN || record->epoch > core->epoch)
@@ -448,6 +456,7 @@ apply_to_table (core_t *core, const record_t *record)
         APPLY_CASE (LOCK_GONE, apply_lock_gone);
         APPLY_CASE (LOCK_VALUE, apply_lock_value);
         APPLY_CASE (CLOCK, s_on_clock);
+        APPLY_CASE (KEEPS_DEAD, s_on_keeps_dead);
         APPLY_CASE (JUMP, s_on_jump);
         APPLY_CASE (ACCESS, s_on_access);
         APPLY_CASE (STEP, apply_step);

@@ -6,8 +6,11 @@
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/dependency_end.h"
+#include "broker/core/policy/evictable.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/lease.h"
 #include "broker/core/policy/memory_budget.h"
+#include "broker/core/policy/needed.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/quota_left.h"
 #include "broker/core/policy/room.h"
@@ -30,13 +33,31 @@ s_forget_batch (core_t *core, uint32_t slot)
     apply_now (core, &RECORD (BATCH_GONE, .batch = row_batch (core, slot)->id).head);
 }
 
-//  Returns true when all tasks of a batch were deleted and no task depends on the batch.
+//  Returns true when keep_results is over for all tasks of a batch, and no task depends on
+//  the batch.
 
 static bool
 s_is_spent (const core_t *core, const batch_t *batch)
 {
-    return batch->held == 0 && batch->pushed > 0
+    return batch->held == batch->old_dead && batch->pushed > 0
            && !depends_source (&core->depends, after_key (batch->id, true));
+}
+
+//  Deletes a spent batch with its old dead tasks, so that its name is free. Returns false
+//  if it has more of them than one request deletes.
+
+static bool
+s_replace_spent (core_t *core, int64_t now, uint32_t slot)
+{
+    const batch_t *batch = row_batch (core, slot);
+    for (int count = 0; batch->held > 0; count++) {
+        uint32_t task = batch->passed.head ? batch->passed.head : batch->outcomes.head;
+        if (count == EVICTABLE_TASKS || needed_task (core, now, row_task (core, task)))
+            return false;
+        gone_delete (core, now, task, GONE_DROPPED);
+    }
+    s_forget_batch (core, slot);
+    return true;
 }
 
 //  The changes of a batch that a BATCH message asks for.
@@ -229,7 +250,11 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         return;
     }
     if (slot && wishes.anew && s_is_spent (core, row_batch (core, slot))) {
-        s_forget_batch (core, slot);
+        if (!s_replace_spent (core, now, slot)) {
+            effects_full (
+                out, REFUSAL (FULL_BATCHES, "the batch of this name still has dead tasks"));
+            return;
+        }
         slot = 0;
     }
     if (!slot)
@@ -432,7 +457,7 @@ core_on_read (core_t *core, const stint_message_t *message, effects_t *out)
     uint32_t slot = s_find_task (core, out->asker, message);
     const task_t *task = row_task (core, slot);
     if (!slot) {
-        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
+        gone_refuse (core, message->id, "no such task", out);
         return true;
     }
     reply_t *reply = effects_answer (out, STP_OUTCOME);
@@ -461,8 +486,9 @@ s_collect_task (core_t *core, uint32_t session, const stint_message_t *message,
 {
     uint32_t slot = s_find_task (core, out->asker, message);
     if (!slot) {
-        effects_refuse (out, STINT_ERROR_NO_TASK,
-                        "no such task; its result may have been collected or be too old");
+        gone_refuse (core, message->id,
+                     "no such task; it may have been collected or evicted, or be too old",
+                     out);
         return;
     }
     task_t *task = row_task (core, slot);

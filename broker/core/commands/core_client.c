@@ -8,6 +8,7 @@
 #include "broker/core/policy/clean_up.h"
 #include "broker/core/policy/dependency.h"
 #include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/need_limits.h"
 #include "broker/core/policy/origin.h"
@@ -608,8 +609,10 @@ core_on_query (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         return;
     }
     if (code) {
-        effects_refuse (out, no_group ? STINT_ERROR_NO_GROUP : STINT_ERROR_NO_TASK,
-                        "no such task or group");
+        if (no_group)
+            effects_refuse (out, STINT_ERROR_NO_GROUP, "no such task or group");
+        else
+            gone_refuse (core, message->id, "no such task or group", out);
         return;
     }
     reply_t *reply = effects_answer (out, STP_STATE);

@@ -109,7 +109,10 @@ s_set_group (core_t *core, int64_t now, const stint_message_t *message, effects_
         apply_now (core, &record.head);
         history_settings (core, now, &note, found ? &before : NULL, &record.settings,
                           message->text);
-        row_group (core, record.group)->full.at = 0;
+        group_t *group = row_group (core, record.group);
+        group->full.at = 0;
+        if (!record_settings_equal (&before, &record.settings))
+            group->cuts [0].is_outdated = group->cuts [1].is_outdated = true;
         return (uint32_t) record.group;
     }
     return 0;

@@ -278,7 +278,7 @@ s_on_one (core_t *core, int64_t now, const stint_message_t *message, effects_t *
 {
     uint32_t slot = tasks_find (&core->tasks, message->id);
     if (!slot) {
-        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
+        gone_refuse (core, message->id, "no such task", out);
         return;
     }
     //  The task may have continued since the client has looked up its key

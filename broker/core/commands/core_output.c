@@ -7,6 +7,7 @@
 
 #include "broker/core/commands/core_events.h"
 #include "broker/core/journal/word.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/scope.h"
 #include "broker/core/query/query_write.h"
 
@@ -36,7 +37,7 @@ core_on_peek (core_t *core, const stint_message_t *message, effects_t *out)
     uint32_t slot = tasks_find (&core->tasks, message->id);
     const task_t *task = row_task (core, slot);
     if (!slot)
-        effects_refuse (out, STINT_ERROR_NO_TASK, "no such task");
+        gone_refuse (core, message->id, "no such task", out);
     else if (task->state != STINT_RUNNING || !task->holder)
         s_answer_state (core, task, out);
     else {

@@ -23,7 +23,8 @@
     VERSION (52,     297,   16,     4,    24,      "")                                     \
     VERSION (53,     302,   16,     4,    25,      "")                                     \
     VERSION (54,     303,   16,     4,    25,      "")                                     \
-    VERSION (55,     304,   16,     4,    25,      "0b8252c4")
+    VERSION (55,     304,   16,     4,    25,      "0b8252c4")                             \
+    VERSION (56,     305,   16,     4,    26,      "")
 // clang-format on
 
 //  Up to this version, an older broker skips the fields, options and settings that it does
@@ -456,7 +457,10 @@
         FIELD (blame, NUMBER, ALWAYS, "Suspicion that the task kills workers"))            \
     KIND (SKIPPED, 55, skipped, WRAP,                                                      \
           "A cancelled task could not be retried with its dependency",                     \
-        FIELD (id, ID, SUBJECT, "The task"))
+        FIELD (id, ID, SUBJECT, "The task"))                                               \
+    KIND (KEEPS_DEAD, 56, keeps_dead, WRAP,                                                \
+          "The store was created with the default of keep_dead; follows each CLOCK",       \
+        FIELD (at, TIME, ALWAYS, "Unused"))
 
 //  ROW (encoding, type of the member, stored form).
 

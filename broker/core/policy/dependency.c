@@ -83,7 +83,7 @@ s_on_task (dependency_t *self, s_list_t *list, uint64_t id, int64_t number)
     if (!slot || !scope_task (core, self->asker, slot))
         return s_refuse (self, (uint64_t) number,
                          "a task is to run after a task that does not exist: its number is "
-                         "wrong, or its result was collected or has expired");
+                         "wrong, or its result was collected, was evicted or has expired");
     uint64_t batch = task->batch ? row_batch (core, task->batch)->id : 0;
     if (self->batch && batch != self->batch
         && depends_source (&core->depends, after_key (self->batch, true)))

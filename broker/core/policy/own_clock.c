@@ -20,7 +20,8 @@ own_clock_resume (const core_t *self, const stint_clocks_t *clocks, int64_t told
     return now > earliest ? now : earliest;
 }
 
-//  Writes a record with the readings of the machine's clocks.
+//  Writes a record with the readings of the machine's clocks. Every store has one, and
+//  compaction keeps it, so the record of the store's kind shares its block.
 
 static void
 s_write (core_t *self, int64_t at, const stint_clocks_t *clocks)
@@ -29,7 +30,11 @@ s_write (core_t *self, int64_t at, const stint_clocks_t *clocks)
     record.wall = clocks->wall > 0 ? clocks->wall : 0;
     record.up = (uint64_t) clocks->up;
     record.life = self->life.fence;
+    if (self->groups.keeps_dead)
+        journal_begin (self->journal, 2 * RECORD_FIELDS_MAX);
     apply_now (self, &record.head);
+    if (self->groups.keeps_dead)
+        apply_now (self, &RECORD (KEEPS_DEAD).head);
 }
 
 static bool

@@ -20,23 +20,52 @@ typedef struct {
     int64_t next;   //  Earliest time at which that group may have more to delete
 } s_sweep_t;
 
+//  Makes a dead task old if keep_results is over and keep_dead is not, and if nothing needs
+//  the task. Returns true if it has.
+
+static bool
+s_age (core_t *core, int64_t now, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    if (core_kept_until (core, task) <= now || !core_is_due (core, now, task)
+        || needed_task (core, now, task))
+        return false;
+    ends_age (&row_group (core, task->group)->ends, core->tasks.tasks.pool, slot);
+    if (task->batch)
+        row_batch (core, task->batch)->old_dead++;
+    if (core->reasons.tasks [slot].reason)
+        reasons_set_waits (&core->reasons, slot, true);
+    return true;
+}
+
+static gone_t
+s_expiry (const core_t *core, const task_t *task)
+{
+    return task->state == STINT_DEAD && !groups_keep_alike (&core->groups, task->group)
+               ? GONE_EXPIRED_DEAD
+               : GONE_EXPIRED;
+}
+
 //  Deletes the first task of a list if its time is over, or if it is one of too many dead
-//  tasks. Otherwise spares it. Returns true if it is deleted.
+//  tasks. Otherwise moves it to the end of a list. Returns true if it is deleted.
 
 static bool
 s_visit (s_sweep_t *self, ends_t *ends, uint32_t slot)
 {
     core_t *core = self->core;
     const task_t *task = row_task (core, slot);
-    bool is_due = core_is_due (core, self->now, task);
+    bool is_over =
+        core_kept_until (core, task) <= self->now && core_is_due (core, self->now, task);
     bool is_surplus =
         task->state == STINT_DEAD && !task->batch && ends->single_dead > self->most;
-    if ((is_due || is_surplus) && !needed_task (core, self->now, task)) {
-        gone_delete (core, self->now, slot, is_due ? GONE_EXPIRED : GONE_FOR_MAX_DEAD);
+    if ((is_over || is_surplus) && !needed_task (core, self->now, task)) {
+        gone_delete (core, self->now, slot,
+                     is_over ? s_expiry (core, task) : GONE_FOR_MAX_DEAD);
         return true;
     }
+    if (!s_age (core, self->now, slot))
+        ends_spare (ends, core->tasks.tasks.pool, slot);
     self->next = stint_clock_earlier (self->next, core_due_at (core, task));
-    ends_spare (ends, core->tasks.tasks.pool, slot);
     return false;
 }
 
@@ -195,12 +224,19 @@ s_sort (core_t *core, task_list_t *list)
     }
 }
 
+//  Dead tasks become old at once, so that no restart raises their alerts again.
+
 void
-retention_recovered (core_t *core)
+retention_recovered (core_t *core, int64_t now)
 {
     for (uint32_t slot = 1; slot <= core->groups.groups.used; slot++) {
         ends_t *ends = &row_group (core, slot)->ends;
         s_sort (core, &ends->lists [ENDS_RESULTS]);
         s_sort (core, &ends->lists [ENDS_DEAD]);
+        for (uint32_t task; (task = ends->lists [ENDS_DEAD].head) != 0
+                            && core_due_at (core, row_task (core, task)) <= now;) {
+            if (!s_age (core, now, task))
+                ends_spare (ends, core->tasks.tasks.pool, task);
+        }
     }
 }

@@ -10,6 +10,7 @@
 #include "broker/core/apply/pause.h"
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/disk_reserve.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/key_limits.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/revoke.h"
@@ -757,10 +758,16 @@ s_evicted (explain_t *self)
 {
     if (self->task || self->group->evicted == 0)
         return;
+    const gone_cut_t *cuts = self->group->cuts;
+    const char *limit = gone_setting (cuts [cuts [0].at == 0].cause);
     stint_words_count (&self->words, self->group->evicted, "ended task");
-    explain_add (self, " was evicted with its outcome, because there was no room for new "
-                       "ones: raise max_tasks or max_bytes of the group or the broker's "
-                       "limits/tasks or memory budget, or set a shorter keep_results");
+    explain_add (self, self->group->evicted == 1 ? " was" : " were");
+    explain_add (self, " evicted, because there was no room for new ones");
+    if (*limit) {
+        explain_add (self, ": raise ");
+        explain_add (self, limit);
+        explain_add (self, ", or set a shorter keep_results");
+    }
     explain_gate (self, "evicted");
     explain_number (self, FIELD_TASKS, self->group->evicted);
 }

@@ -126,7 +126,17 @@
             "1: the batch is sealed and all its tasks have ended")                         \
     NUMBER (aborted, batch_aborted (batch), "1: the batch has exceeded `max_failures`")    \
     TEXT (labels, batch->labels, "free-form text")                                         \
-    NUMBER (paused, paused, "1: the batch is paused")
+    NUMBER (paused, paused, "1: the batch is paused")                                      \
+    NUMBER (old, batch->held > 0 && batch->held == batch->old_dead,                        \
+            "1: the batch only has dead tasks past `keep_results`")                        \
+    NUMBER (expired, batch->gone.expired,                                                  \
+            "tasks whose retention has ended since the broker started")                    \
+    NUMBER (fetched, batch->gone.fetched,                                                  \
+            "tasks that their collection has deleted in that time")                        \
+    NUMBER (dropped, batch->gone.dropped, "tasks that were dropped in that time")          \
+    NUMBER (evicted, batch->gone.evicted, "tasks that were evicted in that time")          \
+    TEXT (evicted_by, gone_setting (batch->gone.limit),                                    \
+          "the limit that caused the latest eviction")
 
 //  A schedule.
 

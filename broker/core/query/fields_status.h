@@ -85,7 +85,26 @@
             "tasks that the group's workers can run at once")                              \
     NUMBER (wanted, scale_of_group (core, now, slot).wanted,                               \
             "slots needed for the arriving tasks and the backlog")                         \
-    NUMBER (unmet, s_unmet (core, slot), "ready tasks whose needs no free worker meets")
+    NUMBER (unmet, s_unmet (core, slot), "ready tasks whose needs no free worker meets")   \
+    NUMBER (old_dead, group->ends.old_dead,                                                \
+            "dead tasks past `keep_results`, which `dead` does not count")                 \
+    NUMBER (                                                                               \
+        kept, gone_kept_ms (core, now, slot, false),                                       \
+        "how long done and cancelled tasks really stay: `keep_results`, or less after "    \
+        "evictions")                                                                       \
+    NUMBER (kept_dead, gone_kept_ms (core, now, slot, true), "the same for dead tasks")
+
+//  A group that lacks ended tasks whose retention is not over, because they were evicted.
+
+#define FIELDS_OF_CUT(NUMBER, TEXT, PART)                                                  \
+    NUMBER (cut_at, query_span (cut->at, now), "milliseconds since the latest eviction")   \
+    TEXT (cut_by, gone_setting (cut->cause),                                               \
+          "the limit that caused it: a setting of the group, or one of the broker with a " \
+          "slash")                                                                         \
+    NUMBER (cut_dead, dead, "1: the evicted task was dead")                                \
+    NUMBER (cut_alert, gone_alerts (core, now, slot, dead),                                \
+            "1: a user has set that retention, and the eviction is less than an hour old " \
+            "and later than the group's last change")
 
 //  A group with tasks whose last attempt has failed, also if they run again, or whose
 //  tasks keep dying.
@@ -186,9 +205,9 @@
     TEXT (group, row_group (core, reason->group)->name, "the group")                       \
     TEXT (reason, reason->text, "failure reason, with numbers and names masked")           \
     TEXT (example, reason->example, "complete error line of one failure")                  \
-    NUMBER (count, dead ? reason->tasks.count : 0,                                         \
+    NUMBER (count, dead ? count : 0,                                                       \
             "number of dead tasks with this reason; 0 in a row of retrying tasks")         \
-    NUMBER (retrying, reason->waiting,                                                     \
+    NUMBER (retrying, dead ? 0 : count,                                                    \
             "number of retrying tasks with this reason; 0 in a row of dead tasks")         \
     NUMBER (task, row_task (core, reason->tasks.tail)->id,                                 \
             "id of the task that failed most recently")                                    \

@@ -11,6 +11,7 @@
 #include "broker/core/journal/word.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/full_tables.h"
+#include "broker/core/policy/gone.h"
 #include "broker/core/policy/permission.h"
 #include "broker/core/policy/scale.h"
 #include "broker/core/policy/scope.h"
@@ -46,7 +47,7 @@ s_ago (const core_t *core, uint32_t slot, int64_t now)
 }
 
 static void
-s_reason (core_t *core, const reason_t *reason, bool dead, int64_t now)
+s_reason (core_t *core, const reason_t *reason, bool dead, uint32_t count, int64_t now)
 {
     stint_writer_t *out = &core->state;
     size_t map = stint_write_map_open (out);
@@ -55,7 +56,8 @@ s_reason (core_t *core, const reason_t *reason, bool dead, int64_t now)
 }
 
 //  Lists reasons in the order of their slots, beginning after slot `a`. A reason is omitted
-//  if it belongs to a group in which the asker may not see the tasks of other keys.
+//  if it belongs to a group in which the asker may not see the tasks of other keys. Old
+//  dead tasks count only if the message asks for the state dead.
 
 static void
 s_query_failures (core_t *core, const right_t *asker, uint32_t group,
@@ -70,15 +72,16 @@ s_query_failures (core_t *core, const right_t *asker, uint32_t group,
     rows.limit = query_limit (message->count, QUERY_ROWS_MAX);
     for (uint32_t slot; (slot = query_next (&rows));) {
         const reason_t *reason = &reasons->pool [slot];
-        if (!reason->key || (group && reason->group != group)
-            || (!dead && !reason->waiting))
+        uint32_t count = dead ? reason->tasks.count : reason->waiting;
+        count -= dead && message->state != STINT_DEAD ? reason->waiting : 0;
+        if (!reason->key || (group && reason->group != group) || count == 0)
             continue;
         if (!permission_sees (core, asker, reason->group)
             || !scope_group (core, asker, reason->group)) {
             hides = true;
             continue;
         }
-        s_reason (core, reason, dead, now);
+        s_reason (core, reason, dead, count, now);
         rows.count++;
     }
     stint_write_array_close (rows.out, rows.where, rows.count);
@@ -367,6 +370,25 @@ s_paused (stint_writer_t *out, const group_note_t *note, int64_t now)
     QUERY_WRITE (FIELDS_OF_PAUSE)
 }
 
+//  Writes the latest eviction that has cut a retention of a group short, preferably one
+//  that raises an alert.
+
+static void
+s_cut (core_t *core, uint32_t slot, int64_t now)
+{
+    stint_writer_t *out = &core->state;
+    const gone_cut_t *cuts = row_group (core, slot)->cuts;
+    int ranks [2];
+    for (int is_dead = 0; is_dead < 2; is_dead++)
+        ranks [is_dead] =
+            gone_is_cut (core, now, slot, is_dead) + gone_alerts (core, now, slot, is_dead);
+    bool dead = ranks [1] == ranks [0] ? cuts [1].at > cuts [0].at : ranks [1] > ranks [0];
+    const gone_cut_t *cut = &cuts [dead];
+    if (ranks [dead] > 0) {
+        QUERY_WRITE (FIELDS_OF_CUT)
+    }
+}
+
 static void
 s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longest,
          int64_t now)
@@ -378,10 +400,13 @@ s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longes
     query_waits_t waits = query_waits (core, asker, slot, now);
     bool stopped = settings.paused || settings.draining;
     settings.records = groups_keep_records (&core->groups, slot) ? STINT_YES : STINT_NO;
+    settings.keep_dead = (uint64_t) groups_retention (&core->groups, slot, true);
     size_t map = stint_write_map_open (out);
     query_text (out, FIELD_GROUP, group->name);
     for (size_t state = STINT_DELAYED; state < TASK_STATES; state++)
-        query_number (out, stint_state_name ((stint_state_t) state), group->counts [state]);
+        query_number (out, stint_state_name ((stint_state_t) state),
+                      group->counts [state]
+                          - (state == STINT_DEAD ? group->ends.old_dead : 0));
     QUERY_WRITE (FIELDS_OF_GROUP)
     METRICS_OF_GROUP (WRITE_OF_GROUP)
     for (size_t index = 0; index < RECORD_SETTINGS; index++)
@@ -389,6 +414,7 @@ s_group (core_t *core, const right_t *asker, uint32_t slot, const task_t *longes
     if (group->full.at) {
         QUERY_WRITE (FIELDS_OF_FULL)
     }
+    s_cut (core, slot, now);
     if (longest)
         s_query_write_longest (core, asker, longest, now);
     query_retries (core, asker, slot, now);

@@ -37,13 +37,15 @@ s_ran_at (const timetable_t *timetable, const timetable_row_t *row)
 }
 
 //  Returns the state of the task that a schedule has pushed last, or an empty text when
-//  there is none or it was deleted.
+//  there is none, or when it is past keep_results.
 
 static const char *
 s_last_state (const core_t *core, uint64_t id)
 {
     uint32_t task = id ? tasks_find (&core->tasks, id) : 0;
-    return task ? stint_state_name ((stint_state_t) row_task (core, task)->state) : "";
+    return task && !row_task (core, task)->old
+               ? stint_state_name ((stint_state_t) row_task (core, task)->state)
+               : "";
 }
 
 //  Writes the task that each run of a schedule pushes.

@@ -74,6 +74,7 @@ typedef struct {
     task_members_t passed;             //  Ended tasks that were collected and are kept
     uint32_t latest;                   //  Task last added to `outcomes`; 0: it was removed
     uint32_t held;         //  Tasks that the broker still has, ended ones included
+    uint32_t old_dead;     //  Those of them that are dead and past keep_results
     uint64_t first, last;  //  All its tasks have numbers in this range
     uint32_t ready;        //  Tasks that are ready
     uint32_t running;      //  Tasks that workers have

@@ -45,11 +45,13 @@ typedef struct {
     int64_t at;        //  Time of the eviction; 0: there was none
     int64_t ended_at;  //  Latest end of an evicted task
     gone_t cause;      //  The limit
+    bool is_outdated;  //  The settings of the group have changed since
 } gone_cut_t;
 
-//  The tasks of a batch that were deleted, other than by their collection.
+//  The deleted tasks of a batch.
 
 typedef struct {
+    uint32_t fetched;  //  Tasks that were deleted by their collection
     uint32_t expired;  //  Tasks whose retention was over
     uint32_t evicted;  //  Tasks that made room
     uint32_t dropped;  //  Tasks that a client has deleted

@@ -11,6 +11,7 @@
 #include "broker/core/state/histogram.h"
 #include "broker/core/state/kind.h"
 #include "broker/core/state/prefer_table.h"
+#include "broker/core/state/state_limits.h"
 #include "broker/core/state/streak.h"
 #include "broker/core/state/usual.h"
 #include "common/proto/stint_metrics.h"
@@ -123,6 +124,8 @@ typedef struct {
     uint32_t ended;              //  Ended tasks of all groups
     uint32_t hand;               //  Bucket at which the next search for full ones begins
     record_settings_t defaults;  //  Default settings
+    state_presets_t presets;     //  Which of them are not configured
+    bool keeps_dead;             //  The preset of keep_dead holds in this store; durable
     uint64_t salt;               //  Salt of the hashes of names
 } groups_t;
 
@@ -186,6 +189,40 @@ record_settings_t groups_settings (const groups_t *self, uint32_t slot);
 #define GROUPS_SETTING(self, slot, name)                                                   \
     ((self)->groups.pool [slot].settings.name ? (self)->groups.pool [slot].settings.name   \
                                               : (self)->defaults.name)
+
+//  Return true if a user has set keep_results or keep_dead, for a group or for all.
+static inline bool
+groups_have_keep_results (const groups_t *self, uint32_t slot)
+{
+    return self->groups.pool [slot].settings.keep_results || !self->presets.keep_results;
+}
+
+static inline bool
+groups_have_keep_dead (const groups_t *self, uint32_t slot)
+{
+    return self->groups.pool [slot].settings.keep_dead
+           || (self->defaults.keep_dead && !self->presets.keep_dead);
+}
+
+//  Returns true if keep_results holds for the dead tasks of a group too. Before keep_dead
+//  existed it always did, so the preset of keep_dead overrides neither a user's
+//  keep_results nor the behavior of an older store.
+static inline bool
+groups_keep_alike (const groups_t *self, uint32_t slot)
+{
+    return !groups_have_keep_dead (self, slot)
+           && (!self->keeps_dead || !self->defaults.keep_dead
+               || groups_have_keep_results (self, slot));
+}
+
+//  Returns how long a group keeps its dead tasks, or its other ended tasks.
+static inline int64_t
+groups_retention (const groups_t *self, uint32_t slot, bool dead)
+{
+    return (int64_t) (dead && !groups_keep_alike (self, slot)
+                          ? GROUPS_SETTING (self, slot, keep_dead)
+                          : GROUPS_SETTING (self, slot, keep_results));
+}
 
 //  Returns true if the tasks of a group get records. The default holds only for a group
 //  that was created with records, so that an upgrade keeps no payloads that nobody has

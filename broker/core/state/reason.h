@@ -30,7 +30,7 @@
 
 typedef struct {
     uint32_t reason : 31;  //  Slot of the reason; 0: the task has none
-    bool waits : 1;        //  The task waits for its next attempt
+    bool waits : 1;        //  The task waits for its next attempt, or is old (ends.h)
     uint32_t line;         //  Hash of the line that the reason is made of
     stint_node_t node;     //  Link in the list of tasks with this reason
 } reason_task_t;
@@ -44,7 +44,7 @@ typedef struct {
     uint32_t line;                        //  Hash of `example`
     uint32_t group;                       //  Slot of the group
     reason_tasks_t tasks;  //  Dead tasks with this reason, in the order of their ends
-    uint32_t waiting;      //  Number of these tasks that wait for their next attempt
+    uint32_t waiting;      //  Number of these tasks with `waits`
     stint_node_t node;     //  Link in the list of the group's reasons
     stint_node_t single;   //  Link in the list of reasons with one task
 } reason_t;
@@ -57,7 +57,7 @@ typedef struct {
     uint32_t count;            //  Reasons of the group, without REASON_OTHER
     reason_singles_t singles;  //  Those with one task, the oldest first
     reason_list_t all;         //  All reasons of the group
-    uint32_t waiting;          //  Tasks of the group that wait for their next attempt
+    uint32_t waiting;          //  Tasks of the group with `waits`
 } reason_group_t;
 
 typedef struct {
@@ -111,7 +111,7 @@ uint32_t reasons_open (reasons_t *self, uint32_t group, stint_bytes_t failure);
 //  Puts a dead task on the list of a reason, before another task; 0: at the end.
 void reasons_put (reasons_t *self, uint32_t reason, uint32_t task, uint32_t before);
 
-//  Counts a task that has a reason as waiting for its next attempt, or no longer.
+//  Counts a task that has a reason as waiting for its next attempt or as old, or no longer.
 void reasons_set_waits (reasons_t *self, uint32_t task, bool waits);
 
 //  Takes a task off its list. A reason without tasks is deleted.

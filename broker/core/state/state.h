@@ -403,7 +403,7 @@ static inline int64_t
 core_kept_until (const core_t *core, const task_t *task)
 {
     return core_ended_at (core, task)
-           + (int64_t) GROUPS_SETTING (&core->groups, task->group, keep_results);
+           + groups_retention (&core->groups, task->group, task->state == STINT_DEAD);
 }
 
 //  Returns when an ended task is deleted, or before that becomes an old dead task.
@@ -411,7 +411,12 @@ core_kept_until (const core_t *core, const task_t *task)
 static inline int64_t
 core_due_at (const core_t *core, const task_t *task)
 {
-    return core_kept_until (core, task);
+    int64_t until = core_kept_until (core, task);
+    if (task->state != STINT_DEAD || task->old)
+        return until;
+    return stint_clock_earlier (until,
+                                core_ended_at (core, task)
+                                    + groups_retention (&core->groups, task->group, false));
 }
 
 //  Returns true when that time has come. In a batch that keeps its results, their retention

@@ -12,6 +12,13 @@
 
 typedef struct core core_t;  //  The state of the core: see state.h
 
+//  Which defaults of groups no user has configured.
+
+typedef struct {
+    bool keep_results;  //  The default of keep_results is the preset
+    bool keep_dead;     //  The default of keep_dead is the preset
+} state_presets_t;
+
 typedef struct {
     uint32_t tasks;    //  Most tasks held at once, ended ones included
     uint32_t above;    //  Further tasks while a push makes room; 0:
@@ -39,6 +46,7 @@ typedef struct {
     uint64_t tables_max;  //  The part of it at which pushes are refused; 0: no limit
     uint32_t block;       //  Bytes after which a block is sealed; 0: JOURNAL_BLOCK
     record_settings_t defaults;  //  Default settings of groups
+    state_presets_t presets;     //  Which of them are not configured
 } state_limits_t;
 
 //  Reads the next part of a running backup. Writes the answer, a packed map, and returns

@@ -319,12 +319,17 @@ command_task_numbers (command_call_t *call, uint64_t **ids)
 int
 command_fail_no_task (const command_call_t *call, uint64_t id)
 {
+    static const char known [] = "no such task: ";
+    const char *why = strstr (stint_client_error (call->client), known);
     command_note_cause (call);
+    if (why)
+        return command_fail (COMMAND_INPUT, NULL, "there is no task %" PRIu64 ": %s", id,
+                             why + strlen (known));
     return command_fail (
         COMMAND_INPUT,
         call->key_file ? "a key with the scope \"own\" sees only tasks that it has pushed"
                        : NULL,
-        "there is no task %" PRIu64 ", or its result was fetched or has expired", id);
+        "there is no task %" PRIu64 ", or it was deleted", id);
 }
 
 int

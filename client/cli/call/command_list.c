@@ -39,6 +39,9 @@ const json_name_t command_names [] = {
     {FIELD_HEARD, "heard_ms"},
     {FIELD_STALLED, "stalled_ms"},
     {FIELD_PAUSED_AT, "paused_at_ms"},
+    {FIELD_KEPT, "kept_ms"},
+    {FIELD_KEPT_DEAD, "kept_dead_ms"},
+    {FIELD_CUT_AT, "cut_at_ms"},
     STINT_GROUP_SETTINGS (WITH_UNIT, NO_UNIT)
     {NULL, NULL}};
 // clang-format on

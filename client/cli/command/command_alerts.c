@@ -9,6 +9,7 @@
 #include "client/cli/call/command_options.h"
 #include "client/shared/alerts/alert_order.h"
 #include "client/shared/alerts/alert_print.h"
+#include "client/shared/alerts/alert_retention.h"
 
 #define SHOWN_MAX 100  //  Most alerts printed, unless as JSON
 
@@ -94,7 +95,9 @@ s_select (const command_call_t *call, alerts_t *alerts)
         alert_t *line = &alerts->list [at];
         bool asked = call->count == 0 || alert_concerns (line, call->words [0])
                      || strcmp (line->kind, "broker_gone") == 0;
-        if (asked && !line->maintenance && line->severity > worst)
+        //  No work waits or fails for a short retention
+        bool counts = !line->maintenance && strcmp (line->kind, ALERT_RETENTION) != 0;
+        if (asked && counts && line->severity > worst)
             worst = line->severity;
         if (!asked || (call->quiet && !call->json && alert_is_quiet (line)))
             line->severity = ALERT_NONE;

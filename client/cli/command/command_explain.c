@@ -180,7 +180,8 @@ s_print_dead (command_call_t *call, const char *group)
     stint_query_t query = {.what = "groups", .group = group};
     if (stint_client_query (call->client, &query, &map) != STINT_OK)
         return;
-    uint64_t dead = answer_number (answer_first (map, FIELD_GROUPS), FIELD_DEAD);
+    stint_bytes_t row = answer_first (map, FIELD_GROUPS);
+    uint64_t dead = answer_number (row, FIELD_DEAD) + answer_number (row, FIELD_OLD_DEAD);
     if (dead > 0)
         command_print_line ("%s task%s dead: stint failures %s",
                             text_number (dead, call->terminal, number),

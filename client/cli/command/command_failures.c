@@ -73,10 +73,11 @@ s_list (command_call_t *call, bool retrying, table_t *table, char hint [HINT_SIZ
 {
     static const json_name_t names [] = {
         {FIELD_FIRST, "first_ms"}, {FIELD_LAST, "last_ms"}, {NULL, NULL}};
-    const stint_query_t query = {.what = "failures",
-                                 .group = call->count > 0 ? call->words [0] : NULL,
-                                 .state = (stint_state_t) (retrying ? STINT_RETRYING : 0),
-                                 .limit = 1000};
+    const stint_query_t query = {
+        .what = "failures",
+        .group = call->count > 0 ? call->words [0] : NULL,
+        .state = (stint_state_t) (retrying ? STINT_RETRYING : STINT_DEAD),
+        .limit = 1000};
     pages_t pages = {.client = call->client, .query = query};
     for (stint_bytes_t map; pages_next (&pages, &map);) {
         stint_bytes_t failures = answer_elements (map, FIELD_FAILURES);

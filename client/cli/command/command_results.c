@@ -13,6 +13,7 @@
 #include "client/cli/map/map_output.h"
 #include "client/library/stint_client_sets.h"
 #include "client/shared/print/answer.h"
+#include "common/text/stint_words.h"
 
 typedef struct {
     const char *out;  //  --out
@@ -94,20 +95,47 @@ s_print_all (command_call_t *call, stint_reading_t *reading, const char *run,
     return worst;
 }
 
+//  Adds one cause of missing results to a text, for at most `*left` of them.
+
+static void
+s_add_cause (stint_words_t *text, uint64_t *left, uint64_t count, const char *cause,
+             const char *limit)
+{
+    count = count < *left ? count : *left;
+    if (count == 0)
+        return;
+    *left -= count;
+    stint_words_add (text, text->size > 0 ? ", " : "");
+    stint_words_number (text, count);
+    stint_words_add (text, cause);
+    stint_words_add (text, limit);
+}
+
 //  Reports how many results of the batch are missing, because a program that processes all
 //  results must know this. Returns the exit code.
 
 static int
-s_check_count (int code, uint64_t count, uint64_t ended)
+s_fail_gone (stint_bytes_t batch, uint64_t count, uint64_t ended)
 {
-    if (count >= ended || (code != COMMAND_OK && code != COMMAND_FAILED))
-        return code;
-    return command_fail (
-        COMMAND_INPUT,
-        "results are kept for tasks that wait for the batch, and with stint map --detach",
-        "%" PRIu64 " of %" PRIu64 " results are gone: they were collected, "
-        "as stint map does, or dropped",
-        ended - count, ended);
+    char limit [40];
+    stint_words_t causes = {.size = 0};
+    uint64_t left = ended - count;
+    s_add_cause (&causes, &left, answer_number (batch, FIELD_EXPIRED),
+                 " expired after keep_results of the group", "");
+    s_add_cause (&causes, &left, answer_number (batch, FIELD_EVICTED), " evicted at ",
+                 answer_text (batch, FIELD_EVICTED_BY, limit, sizeof limit));
+    s_add_cause (&causes, &left, answer_number (batch, FIELD_DROPPED), " dropped", "");
+    uint64_t fetched = answer_number (batch, FIELD_FETCHED);
+    bool is_collected = causes.size == 0 && fetched >= left;
+    s_add_cause (&causes, &left, fetched, " collected, as stint map does", "");
+    s_add_cause (&causes, &left, left,
+                 " deleted earlier (by a map, a drop, a limit or keep_results)", "");
+    return command_fail (COMMAND_INPUT,
+                         is_collected ? "results are kept for tasks that wait for the "
+                                        "batch, and with stint map --detach"
+                                      : "how long each group keeps results: stint status",
+                         "%" PRIu64 " of %" PRIu64 " results are gone: %s", ended - count,
+                         ended, is_collected ? "they were collected, as stint map does" : causes.text);
 }
 
 //  Returns true if results are missing only because a map has already printed them, and its
@@ -139,9 +167,12 @@ command_batch_results (command_call_t *call, const char *name, const char *out)
     stint_reading_t reading = {.batch = number};
     code = s_print_all (call, &reading, map_claim_name (batch, run), out, &count);
     bool whole = code == COMMAND_OK || code == COMMAND_FAILED;
-    if (!whole || count >= ended || known_batch_number (call, number, &batch) != COMMAND_OK
-        || !s_is_second_try (batch, count))
-        return command_finish (s_check_count (code, count, ended));
+    if (!whole || count >= ended)
+        return command_finish (code);
+    if (known_batch_number (call, number, &batch) != COMMAND_OK)
+        batch.size = 0;
+    if (!s_is_second_try (batch, count))
+        return command_finish (s_fail_gone (batch, count, ended));
     command_notice (call,
                     "these are from tasks that were tried again; the other %" PRIu64
                     " results were collected before",
@@ -150,17 +181,17 @@ command_batch_results (command_call_t *call, const char *name, const char *out)
 }
 
 //  Returns the number of ended tasks in the batches of `reading`. A task starts only
-//  after all tasks of these batches have ended.
+//  after all tasks of these batches have ended. Sets `last` to the row of the last batch.
 
 static uint64_t
-s_count_ended (command_call_t *call, const stint_reading_t *reading)
+s_count_ended (command_call_t *call, const stint_reading_t *reading, stint_bytes_t *last)
 {
     uint64_t ended = 0;
     for (uint32_t at = reading->tasks; at < reading->count; at++) {
-        stint_bytes_t batch;
-        if (known_batch_number (call, reading->sources [at], &batch) == COMMAND_OK
-            && answer_number (batch, FIELD_COMPLETE) > 0)
-            ended += known_batch_ended (batch);
+        if (known_batch_number (call, reading->sources [at], last) != COMMAND_OK)
+            last->size = 0;
+        else if (answer_number (*last, FIELD_COMPLETE) > 0)
+            ended += known_batch_ended (*last);
     }
     return ended;
 }
@@ -180,9 +211,10 @@ s_on_inputs (command_call_t *call)
     uint64_t count = 0;
     signal (SIGPIPE, SIG_IGN);
     code = s_print_all (call, &reading, NULL, options->out, &count);
-    if (code == COMMAND_OK || code == COMMAND_FAILED)
-        code = s_check_count (code, count, s_count_ended (call, &reading));
-    return command_finish (code);
+    stint_bytes_t batch = {NULL, 0};
+    bool whole = code == COMMAND_OK || code == COMMAND_FAILED;
+    uint64_t ended = whole ? s_count_ended (call, &reading, &batch) : 0;
+    return command_finish (count < ended ? s_fail_gone (batch, count, ended) : code);
 }
 
 //  ---------------------------------------------------------------------------------

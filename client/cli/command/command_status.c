@@ -127,8 +127,8 @@ s_stands (stint_bytes_t group)
 //  table.h explains the signs before the names.
 
 static const char s_columns [] = "group >delayed ?>blocked >ready >oldest >running "
-                                 "?>retrying >done >dead ?>forgotten >finished "
-                                 "?>failed >retried >workers ?>wanted";
+                                 "?>retrying >done >dead ?>old_dead ?>forgotten >finished "
+                                 "?>failed >retried >workers ?>wanted >kept";
 
 static void
 s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
@@ -142,7 +142,10 @@ s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
     for (const char *at = strchr (s_columns, ' '); at; at = strchr (at, ' ')) {
         at += strspn (at, " ?>");
         snprintf (name, sizeof name, "%.*s", (int) strcspn (at, " "), at);
-        if (strcmp (name, "oldest") != 0)
+        if (strcmp (name, FIELD_KEPT) == 0)  //  An older broker has only the setting
+            list_span (table, group,
+                       answer_has_number (group, name) ? name : FIELD_KEEP_RESULTS);
+        else if (strcmp (name, "oldest") != 0)
             list_number (table, group, name, call->terminal);
         else if (answer_number (group, FIELD_READY) > answer_number (group, FIELD_ASIDE))
             list_span (table, group, name);
@@ -211,6 +214,32 @@ s_print_unread (stint_bytes_t groups)
                             count - ERRORS_SHOWN);
 }
 
+//  Prints the first groups whose retention a limit has cut short.
+
+static void
+s_print_cuts (stint_bytes_t groups)
+{
+    uint32_t count = 0;
+    for (stint_bytes_t group; answer_next (&groups, &group);) {
+        char name [80];
+        char limit [40];
+        char span [TEXT_NUMBER_SIZE];
+        bool dead = answer_number (group, FIELD_CUT_DEAD) > 0;
+        if (*answer_text (group, FIELD_CUT_BY, limit, sizeof limit)
+            && count++ < ERRORS_SHOWN)
+            printf ("%s of %s stay only %s: raise %s\n", dead ? "dead tasks" : "results",
+                    answer_text (group, FIELD_GROUP, name, sizeof name),
+                    text_span ((int64_t) answer_number (group, dead ? FIELD_KEPT_DEAD
+                                                                    : FIELD_KEPT),
+                               span),
+                    limit);
+    }
+    if (count > ERRORS_SHOWN)
+        command_print_line ("tasks stay too briefly in %" PRIu32
+                            " more: stint --json status",
+                            count - ERRORS_SHOWN);
+}
+
 //  Prints what the broker has deleted early to free space, and which setting prevents
 //  this. The counts do not tell which limit was reached, unless the memory is short now.
 
@@ -226,8 +255,7 @@ s_print_evicted (stint_bytes_t map)
     } kinds [] = {
         {FIELD_EVICTED_TASKS, "ended task was", "ended tasks were",
          memory ? "give the broker more memory, or shorten keep_results"
-                : "raise the limit that was reached (the memory budget, limits/tasks, or "
-                  "max_tasks or max_bytes of the group), or shorten keep_results"},
+                : "raise the limit that was reached, or shorten keep_results"},
         {FIELD_EVICTED_BATCHES, "ended batch was", "ended batches were",
          "raise limits/batches or the memory budget"},
         {FIELD_EVICTED_GROUPS, "idle group was", "idle groups were", "raise limits/groups"},
@@ -268,6 +296,7 @@ s_print_status (const command_call_t *call, stint_bytes_t map)
     s_print_errors (all);
     s_print_unread (all);
     s_print_evicted (map);
+    s_print_cuts (all);
     if (!call->terminal)
         return;
     if (dead > 0)
@@ -398,9 +427,11 @@ static const char s_status_text [] =
     "    OLDEST    how long the first ready task has waited for a worker; - if none\n"
     "    RETRYING  delayed and ready tasks whose last attempt failed\n"
     "    DONE      successful tasks whose results are still stored\n"
+    "    OLD_DEAD  dead tasks past keep_results, which raise no alert\n"
     "    FINISHED  tasks that have succeeded since the group was created\n"
     "    FAILED    tasks that have died since the group was created\n"
-    "    WANTED    slots needed for arriving tasks, and for the backlog within the goal\n";
+    "    WANTED    slots needed for arriving tasks, and for the backlog within the goal\n"
+    "    KEPT      how long results really stay: keep_results, or less after evictions\n";
 
 const command_t command_status = {
     .name = "status",

@@ -9,12 +9,14 @@
 
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_input.h"
+#include "client/cli/call/map_group.h"
 #include "client/cli/map/map_batch.h"
 #include "client/cli/map/map_loop.h"
 #include "client/library/stint_client_batch.h"
 #include "client/library/stint_client_sets.h"
 #include "common/os/stint_clock.h"
 #include "common/text/stint_json.h"
+#include "common/text/stint_units.h"
 
 #define FULL_MS 60000  //  Longest wait for a group that is full
 #define INPUT_MS 100   //  Interval for checking for Ctrl-C while there is no input
@@ -184,6 +186,24 @@ s_push_all (s_way_t *self)
     return code;
 }
 
+//  Says until when the results can be read: nobody waits for them.
+
+static void
+s_say_kept (const command_call_t *call, const stint_batch_t *batch)
+{
+    char span [STINT_UNITS_SIZE];
+    map_group_t group = {.keep_ms = 0};
+    if (call->quiet || map_group_ask (call->client, call->words [0], &group) != STINT_OK
+        || group.keep_ms == 0)
+        return;
+    command_notice (
+        call,
+        "the results are kept until %s after the last task has ended (keep_results)\n"
+        "       read them: stint result --batch %s/%s",
+        stint_units_format_duration ((int64_t) group.keep_ms, span), call->words [0],
+        stint_batch_name (batch));
+}
+
 int
 map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
             map_resume_t *resume)
@@ -226,5 +246,7 @@ map_detach (command_call_t *call, input_t *input, stint_batch_t **batch_p,
     code = command_finish (COMMAND_OK);
     if (code != COMMAND_OK)
         map_batch_say_left (call, batch, false, 0);
+    else
+        s_say_kept (call, batch);
     return code;
 }

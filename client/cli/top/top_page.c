@@ -106,7 +106,7 @@ s_add_failures (s_page_t *self, const char *group, bool dead)
     stint_bytes_t map;
     const char *field = dead ? FIELD_COUNT : FIELD_RETRYING;
     stint_query_t query = {.what = "failures", .group = group};
-    query.state = (stint_state_t) (dead ? 0 : STINT_RETRYING);
+    query.state = (stint_state_t) (dead ? STINT_DEAD : STINT_RETRYING);
     if (!s_ask (self, &query, 0, &map)
         || answer_number (answer_first (map, FIELD_FAILURES), field) == 0)
         return;

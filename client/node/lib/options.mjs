@@ -26,9 +26,11 @@ export const GROUP = [
     "maxTasks", "maxBytes", "attempts", "backoff", "backoffMax", "keepResults", "maxRunning",
     "weight", "keyRunning", "timeLimit", "rate", "burst", "keyRate", "keyBurst", "maxKills",
     "maxDead", "retryBudget", "keyTasks", "keyBytes", "goal", "putOffMax", "records", "late",
+    "keepDead",
 ];
 export const GROUP_SPANS = [
     "backoff", "backoff_max", "keep_results", "time_limit", "goal", "put_off_max", "late",
+    "keep_dead",
 ];
 export const GROUP_SIZES = [
     "max_bytes", "key_bytes",

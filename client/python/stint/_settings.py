@@ -13,6 +13,7 @@ from ._units import NUMBER_MAX, parse_count, parse_percent, parse_rate, parse_si
 #  begin table group_names_python: make tables
 SPANS = {
     "backoff", "backoff_max", "keep_results", "time_limit", "goal", "put_off_max", "late",
+    "keep_dead",
 }
 SIZES = {
     "max_bytes", "key_bytes",

@@ -12,6 +12,7 @@
 #include "client/shared/alerts/alert_gate.h"
 #include "client/shared/alerts/alert_long.h"
 #include "client/shared/alerts/alert_order.h"
+#include "client/shared/alerts/alert_retention.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
 #include "client/shared/print/text.h"
@@ -389,6 +390,7 @@ alert_group (alerts_t *self, stint_bytes_t group, uint64_t uptime_ms)
     s_renamed (self, group, name);
     s_undecided (self, group, name);
     s_old_program (self, group, name);
+    alert_retention (self, group, name);
 }
 
 //  ---------------------------------------------------------------------------------

@@ -62,6 +62,7 @@ static const s_kind_t s_kinds [] = {
     {.name = "renamed", .grouped = true},
     {.name = "undecided", .grouped = true},
     {.name = "old_program", .grouped = true},
+    {.name = "retention", .grouped = true},
     {.name = "unable", .lasts = true},
 };
 

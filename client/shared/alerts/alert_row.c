@@ -162,7 +162,7 @@ s_join_batch (alerts_t *self, alert_t *alert, uint64_t count)
 }
 
 //  Reports batches that are paused or were left open, and batches that were aborted because
-//  too many of their tasks had failed, until these tasks are retried or deleted.
+//  too many of their tasks had failed, until these tasks are retried, or past keep_results.
 
 void
 alert_batch (alerts_t *self, stint_bytes_t row)
@@ -186,6 +186,7 @@ alert_batch (alerts_t *self, stint_bytes_t row)
         s_take_open_batch (self, row, word);
     //  A batch that allows any number of failures is aborted only by the step that owns it
     if (answer_number (row, FIELD_ABORTED) == 0 || dead + cancelled == 0
+        || answer_number (row, FIELD_OLD) > 0
         || answer_number (row, FIELD_MAX_FAILURES) == UINT32_MAX)
         return;
     alert_t *alert = alert_add (self, "batch_aborted", ALERT_FAILS, word);

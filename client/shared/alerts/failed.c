@@ -15,6 +15,7 @@ s_find (stint_client_t *client, const char *group, const char *reason, bool line
     pages_t pages = {.client = client,
                      .query = {.what = line ? "tasks" : "failures",
                                .group = group,
+                               .state = line ? 0 : STINT_DEAD,
                                .limit = line ? 1 : 1000},
                      .reason = line ? reason : NULL};
     for (stint_bytes_t row; pages_row (&pages, &row);) {

@@ -45,6 +45,30 @@ s_begin (stint_json_t *json, stint_bytes_t row, const char *name, const char *va
     stint_json_object (json, "settings");
 }
 
+static int64_t
+s_preset (size_t at)
+{
+    int64_t preset = 0;
+    stint_units_parse (s_settings [at].unit, s_settings [at].preset, &preset);
+    return preset;
+}
+
+//  Returns true if a group gets the value of a setting without the line saying so. Its
+//  keep_dead follows a keep_results that the line has. One that equals the preset of
+//  keep_results comes from an older store, and is left to the new one.
+
+static bool
+s_is_implied (stint_bytes_t row, size_t at, int64_t value)
+{
+    if (strcmp (s_settings [at].name, FIELD_KEEP_DEAD) != 0)
+        return value == s_preset (at);
+    size_t results_at = 0;
+    while (strcmp (s_settings [results_at].name, FIELD_KEEP_RESULTS) != 0)
+        results_at++;
+    int64_t results = (int64_t) answer_number (row, FIELD_KEEP_RESULTS);
+    return value == results || (value == s_preset (at) && results == s_preset (results_at));
+}
+
 void
 settings_line_write_group (FILE *file, stint_bytes_t row)
 {
@@ -52,10 +76,9 @@ settings_line_write_group (FILE *file, stint_bytes_t row)
     bool begun = false;
     for (size_t at = 0; at < SETTINGS; at++) {
         char text [STINT_UNITS_SIZE];
-        int64_t preset = 0;
         int64_t value = (int64_t) answer_number (row, s_settings [at].name);
-        stint_units_parse (s_settings [at].unit, s_settings [at].preset, &preset);
-        if (value == preset || value < 0 || !answer_has_number (row, s_settings [at].name))
+        if (s_is_implied (row, at, value) || value < 0
+            || !answer_has_number (row, s_settings [at].name))
             continue;
         if (!begun)
             s_begin (&json, row, NULL, NULL);

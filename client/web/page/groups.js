@@ -12,7 +12,7 @@ import { settings } from "./settings.js";
 import { seen, visitor } from "./state.js";
 import { gates } from "./steps.js";
 import { manyButtons } from "./tasks.js";
-import { ago, number, span, speed } from "./texts.js";
+import { ago, many, number, span, speed } from "./texts.js";
 
 export function groupTable(rows, sorted) {
     const count = (name, tone) => (row) => figure(name, row[name], tone);
@@ -89,6 +89,15 @@ function durations({ bounds = [], waited = [], ran = [] } = {}) {
         column("Median", 0.5), column("95 %", 0.95), column("99 %", 0.99)]));
 }
 
+//  How long ended tasks really stay. An older broker does not tell.
+function retention({ group, kept, kept_dead: dead, cut_by: limit, old_dead: old }) {
+    return kept !== undefined && h("p.quiet", { "data-key": "retention" },
+        `Results stay for ${span(kept)}, dead tasks for ${span(dead)}.`,
+        limit && h("span.wait", {}, ` Older ones were evicted: raise ${limit}.`),
+        old > 0 && [" ", link(to("tasks", { group, state: "dead" }), many(old, "dead task")),
+            " past keep_results can still be retried."]);
+}
+
 //  A task runs a program on a worker, so the token of the page is not enough for it.
 function testButton(group) {
     return visitor?.user && button("Test task", { do: "push", group }, (count, task) => {
@@ -116,7 +125,8 @@ export function group({ group: answer, marks, timeline }, { name }) {
             row.last_error && h("p", { "data-key": "last error" },
                 link(to("tasks", { group: name, state: "retrying" }),
                     "Last error of a retrying task"), ": ", excerpt(row.last_error))),
-        totals(row, { group: name }), charts(answer.history), failures(answer.failures, name),
+        totals(row, { group: name }), retention(row), charts(answer.history),
+        failures(answer.failures, name),
         functions(answer.functions, name),
         durations(answer.durations), settings(row), lastEvents(timeline, { group: name }),
         seen.may?.includes("push") && visitor?.user === "" && h("p.quiet", {},

@@ -55,6 +55,8 @@ const SETTINGS = [
         "keep the payload, attempts and log of each successful task"],
     ["late", "DURATION", "10m",
         "raise an alert when a ready task has waited for longer than this"],
+    ["keep_dead", "DURATION", "30d",
+        "retention time of dead tasks; unless it is set, a keep_results that is set holds for them too"],
 ];
 //  end table
 

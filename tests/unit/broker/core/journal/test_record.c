@@ -18,7 +18,7 @@ s_text (const char *text)
 
 static const record_settings_t s_settings = {
     {1000, 1 << 20, 5, 250, 60000, 86400000, 40, 3,    1,     1,    2, 9000, 36000,
-     20,   600,     5, 2,   700,   20,       90, 8000, 30000, 5000, 0, 0}};
+     20,   600,     5, 2,   700,   20,       90, 8000, 30000, 5000, 0, 0,    0}};
 
 static terms_t
 s_terms (void)
@@ -309,14 +309,14 @@ Test (record, every_kind_has_a_name)
 Test (record, settings_that_are_zero_are_not_taken_over)
 {
     record_settings_t own = {{1,  2,  3,  4,  5,  6,  7,  8,  0,  0,  9, 10, 11,
-                              12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22}};
+                              12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22, 23}};
     record_settings_merge (&own, &(record_settings_t){.backoff = 9});
     cr_assert (record_settings_equal (
         &own, &(record_settings_t){{1,  2,  3,  9,  5,  6,  7,  8,  0,  0,  9, 10, 11,
-                                    12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22}}));
+                                    12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22, 23}}));
     cr_assert_not (record_settings_equal (
         &own, &(record_settings_t){{1,  2,  3,  4,  5,  6,  7,  8,  0,  0,  9, 10, 11,
-                                    12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22}}));
+                                    12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22, 23}}));
 }
 
 //  ---------------------------------------------------------------------------------

@@ -12,8 +12,9 @@ static tasks_t s_tasks;
 static void
 s_begin (void)
 {
-    const record_settings_t defaults = {{1,  2,  3,  4,  5,  6,  7,  8,  0,  0,  9, 10, 11,
-                                         12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22}};
+    const record_settings_t defaults = {{1,  2,  3,  4,  5,  6,  7,  8,  0,
+                                         0,  9,  10, 11, 12, 13, 14, 15, 16,
+                                         17, 18, 19, 20, 21, 2,  22, 23}};
     tasks_init (&s_tasks, 100);
     groups_init (&s_groups, 5, &s_tasks.tasks, 5, &defaults, 99);
 }
@@ -104,10 +105,11 @@ Test (group, settings_that_are_not_set_are_the_defaults)
         (record_settings_t){.max_tasks = 10, .backoff_max = 50};
     record_settings_t settings = groups_settings (&s_groups, slot);
     cr_assert (record_settings_equal (
-        &settings, &(record_settings_t){{10, 2,  3,  4,  50, 6,  7,  8,  0,  0,  9, 10, 11,
-                                         12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22}}));
+        &settings,
+        &(record_settings_t){{10, 2,  3,  4,  50, 6,  7,  8,  0,  0,  9, 10, 11,
+                              12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 2, 22, 23}}));
     record_settings_t own = {{7,  8,  9,  10, 11, 12, 13, 14, 1,  0,  15, 16, 17,
-                              18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 1,  28}};
+                              18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 1,  28, 29}};
     s_groups.groups.pool [slot].settings = own;
     settings = groups_settings (&s_groups, slot);
     cr_assert (record_settings_equal (&settings, &own));
