@@ -18,6 +18,7 @@
 #include "broker/core/policy/budget.h"
 #include "broker/core/policy/deferred.h"
 #include "broker/core/policy/dependency_cascade.h"
+#include "broker/core/policy/details.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/policy/full_tables.h"
 #include "broker/core/policy/heartbeat.h"
@@ -40,8 +41,6 @@
 #include "broker/core/state/state.h"
 #include "broker/core/steps/apply.h"
 #include "broker/core/steps/policy.h"
-#include "broker/core/steps/policy_recap.h"
-#include "broker/core/task_records/policy.h"
 #include "common/containers/stint_memory.h"
 
 //  ---------------------------------------------------------------------------------
@@ -366,8 +365,8 @@ s_count_refusal (core_t *core, int64_t now, const stint_message_t *message,
         row_group (core, group)->refused++;
     if (reply->command != STP_FULL)
         return;
-    if (reply->state == STINT_ERROR_STORE_SIZE || reply->state == STINT_ERROR_DISK_FULL)
-        task_records_yield (core, now);
+    if (reply->state == STINT_ERROR_DISK_FULL)
+        details_yield (core, now);
     history_note_t note = {.kind = EVENT_LIMIT};
     note.groups = group ? message->group : note.groups;
     if (!reply->brief)  //  A brief text may name a key, and differ each time
@@ -674,12 +673,11 @@ core_run (core_t *self, int64_t now, effects_t *out)
     if (self->tasks.tasks.count > self->limits.tasks
         || self->producers.producers.count > self->limits.producers)
         room_make (self, now, 0);
+    more |= details_evict (self, now);
     more |= room_make_memory (self, now);
     more |= room_make_bytes (self, now);
     more |= grant_run (self, now, out);
     more |= unique_key_sweep (self, now);
-    more |= recap_evict (self, now);
-    more |= task_records_evict (self, now);
     if (now >= self->swept_at + CORE_SWEEP_MS) {
         charge_sweep (self, now);
         revoke_sweep (self, now);

@@ -501,17 +501,25 @@ s_audit_ends (const core_t *core, uint32_t slot)
     const group_t *group = row_group (core, slot);
     const task_t *tasks = core->tasks.tasks.pool;
     uint32_t listed = 0, single_dead = 0, old_dead = 0;
+    uint64_t detail_bytes = 0;
     for (ends_list_t list = 0; list < ENDS_LISTS; list++) {
+        bool may_have_details = false;
         for (uint32_t task = group->ends.lists [list].head; task;
              task = tasks [task].node.next) {
             AUDIT (tasks [task].group == slot && task_ended (tasks [task].state));
             AUDIT (ends_list_of (&tasks [task]) == list);
+            uint64_t details = s_recorded (core, &tasks [task]);
+            if (recaps_has_history (&core->recaps, &tasks [task]))
+                details += recaps_of (&core->recaps, &tasks [task])->place.size;
+            may_have_details |= list < ENDS_OLD_DEAD && group->ends.detailed [list] == task;
+            AUDIT (details == 0 || may_have_details);
+            detail_bytes += details;
             listed++;
             single_dead += tasks [task].state == STINT_DEAD && !tasks [task].batch;
             old_dead += tasks [task].old;
         }
     }
-    AUDIT (listed == group_ended (group));
+    AUDIT (listed == group_ended (group) && detail_bytes == group->ends.detail_bytes);
     AUDIT (single_dead == group->ends.single_dead && old_dead == group->ends.old_dead);
     return NULL;
 }

@@ -295,7 +295,7 @@ s_reserved (const reserved_t *self, const accounts_t *accounts)
 static uint64_t
 s_recaps (const recaps_t *self)
 {
-    uint64_t digest = self->bytes;
+    uint64_t digest = self->bytes + stint_index_mix (self->rows.count);
     for (uint32_t at = 0; at < self->ages.count; at++) {
         const recap_t *recap = &self->rows.pool [self->ages.slots [at]];
         uint64_t part = stint_index_mix (recap->id) ^ (uint64_t) recap->at;

@@ -3,8 +3,8 @@
 
 #include "tests/sim/sim_part.h"
 
+#include "broker/core/policy/details.h"
 #include "broker/core/policy/disk_reserve.h"
-#include "broker/core/steps/policy_recap.h"
 #include "tests/sim/sim_truth.h"
 
 #define WATCHED 32       //  Most tasks that are watched at once
@@ -32,7 +32,7 @@ s_look (sim_t *self)
 {
     const core_t *core = self->broker.core;
     //  History gives way when space is short (steps.md, "Limits")
-    if (recap_budget (core) < core->recaps.bytes + ROOMY || disk_is_stalled (core)
+    if (details_budget (core, 0) < details_bytes (core) + ROOMY || disk_is_stalled (core)
         || disk_left_for_results (core) < ROOMY)
         s_forget (self);
     for (const s_watched_t *known = s_watched; known < s_watched + WATCHED; known++) {

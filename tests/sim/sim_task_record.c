@@ -6,6 +6,7 @@
 
 #include "tests/sim/sim_part.h"
 
+#include "broker/core/policy/details.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/state/task_meta.h"
 #include "broker/core/task_records/policy.h"
@@ -78,8 +79,7 @@ s_look (sim_t *self)
     if (!self->plan.limits.defaults.records)
         return;
     //  Records give way when space is short (tasks.md, "Records")
-    if (core->task_records.yields_until > 0 || core->task_records.closed
-        || task_records_budget (core, 0) < core->task_records.bytes + ROOMY
+    if (core->details.closed || details_budget (core, 0) < details_bytes (core) + ROOMY
         || disk_is_stalled (core) || disk_left (core) < ROOMY)
         s_forget (self);
     for (s_watched_t *known = s_watched; known < s_watched + WATCHED; known++) {

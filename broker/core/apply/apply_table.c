@@ -466,6 +466,7 @@ apply_to_table (core_t *core, const record_t *record)
         APPLY_CASE (MARK, apply_mark);
         APPLY_CASE (PERIOD, apply_period);
         APPLY_CASE (RECAPS_GONE, apply_recaps_gone);
+        APPLY_CASE (RECAP_GONE, apply_recap_gone);
         APPLY_CASE (TASK_RECORDS_GONE, apply_task_records_gone);
         case RECORD_KEPT_BATCH:
         case RECORD_BATCH_ALIAS:

@@ -24,7 +24,8 @@
     VERSION (53,     302,   16,     4,    25,      "")                                     \
     VERSION (54,     303,   16,     4,    25,      "")                                     \
     VERSION (55,     304,   16,     4,    25,      "0b8252c4")                             \
-    VERSION (56,     305,   16,     4,    26,      "")
+    VERSION (56,     305,   16,     4,    26,      "")                                     \
+    VERSION (57,     306,   16,     4,    26,      "")
 // clang-format on
 
 //  Up to this version, an older broker skips the fields, options and settings that it does
@@ -460,7 +461,10 @@
         FIELD (id, ID, SUBJECT, "The task"))                                               \
     KIND (KEEPS_DEAD, 56, keeps_dead, WRAP,                                                \
           "The store was created with the default of keep_dead; follows each CLOCK",       \
-        FIELD (at, TIME, ALWAYS, "Unused"))
+        FIELD (at, TIME, ALWAYS, "Unused"))                                                \
+    KIND (RECAP_GONE, 57, recap_gone, WRAP,                                                \
+          "The history of a done task was evicted, except the keys of its messages",       \
+        FIELD (id, ID, SUBJECT, "The task"))
 
 //  ROW (encoding, type of the member, stored form).
 

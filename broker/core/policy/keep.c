@@ -100,6 +100,18 @@ s_describe_past (s_keeper_t *self, const task_t *task, record_kept_task_t *recor
         (stint_bytes_t){self->spare.data + before, self->spare.size - before};
 }
 
+static stint_bytes_t
+s_copy_recap (s_keeper_t *self, const task_t *task, journal_place_t place)
+{
+    const recap_t *recap = recaps_of (&self->core->recaps, task);
+    size_t before = self->spare.size;
+    if (task->recap && recap->last == 0)
+        recap_write_bare (recap->at, s_bytes (self, place), &self->spare);
+    else
+        stint_write_raw (&self->spare, s_bytes (self, place));
+    return (stint_bytes_t){self->spare.data + before, self->spare.size - before};
+}
+
 //  Writes the full record of a task again, if its payload or result lies in the block.
 
 static void
@@ -123,14 +135,13 @@ s_keep_task (s_keeper_t *self, uint64_t id)
     journal_place_t own = task_record_place (row_task_record (core, task), task);
     self->spare.size = 0;
     stint_writer_reserve (&self->spare, payload + task->result.size + recap.size + own.size
-                                            + AFTER_SIZE_MAX + TASK_PAST_SIZE);
+                                            + RECAP_BARE + AFTER_SIZE_MAX + TASK_PAST_SIZE);
     stint_write_raw (&self->spare, s_bytes (self, task->payload));
     stint_write_raw (&self->spare, s_bytes (self, task->result));
     record.payload.bytes = (stint_bytes_t){self->spare.data, payload - meta};
     stint_bytes_t metadata = {self->spare.data + payload - meta, meta};
     record.result = (stint_bytes_t){self->spare.data + payload, task->result.size};
-    record.recap = (stint_bytes_t){self->spare.data + self->spare.size, recap.size};
-    stint_write_raw (&self->spare, s_bytes (self, recap));
+    record.recap = s_copy_recap (self, task, recap);
     record.record = (stint_bytes_t){self->spare.data + self->spare.size, own.size};
     stint_write_raw (&self->spare, s_bytes (self, own));
     s_describe_after (self, waiter, &record);

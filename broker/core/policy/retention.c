@@ -233,6 +233,7 @@ retention_recovered (core_t *core, int64_t now)
         ends_t *ends = &row_group (core, slot)->ends;
         s_sort (core, &ends->lists [ENDS_RESULTS]);
         s_sort (core, &ends->lists [ENDS_DEAD]);
+        ends->detailed [ENDS_RESULTS] = ends->lists [ENDS_RESULTS].head;
         for (uint32_t task; (task = ends->lists [ENDS_DEAD].head) != 0
                             && core_due_at (core, row_task (core, task)) <= now;) {
             if (!s_age (core, now, task))

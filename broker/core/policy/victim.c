@@ -25,6 +25,8 @@ s_key (const core_t *core, ranking_by_t by, uint32_t rank)
     uint64_t use = group_ended (group);
     if (by == RANKING_BYTES)
         use = use * JOURNAL_OVERHEAD + group->bytes - group->unfinished_bytes;
+    if (by == RANKING_DETAILS)
+        use = group->ends.detail_bytes;
     return (s_is_dead (rank) ? 2 * USE_MAX : USE_MAX) - use;
 }
 
@@ -49,7 +51,7 @@ s_measure_all (core_t *core, int64_t now, ranking_by_t by)
         const group_t *group = row_group (core, slot);
         if (group_ended (group) > group->counts [STINT_DEAD])
             s_add (core, by, 2 * slot);
-        if (group->counts [STINT_DEAD] > 0)
+        if (group->counts [STINT_DEAD] > 0 && by != RANKING_DETAILS)
             s_add (core, by, 2 * slot + 1);
     }
 }

@@ -148,7 +148,7 @@ s_history (core_t *core, const task_t *task, query_depth_t depth, int64_t now)
         query_task_record (core, task, now);
     if (depth >= QUERY_DETAILS)
         query_task_details (core, task, now);
-    if (task->recap)
+    if (recaps_has_history (&core->recaps, task))
         query_recap_task (core, recaps_of (&core->recaps, task), depth == QUERY_WHOLE, now);
     else if (depth == QUERY_WHOLE)
         query_past (&core->state, task_past_find (&core->past, task->id), now);

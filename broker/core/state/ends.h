@@ -26,6 +26,8 @@ typedef struct {
     task_list_t lists [ENDS_LISTS];  //  By ends_list_t
     uint32_t single_dead;            //  Dead tasks without a batch
     uint32_t old_dead;               //  Dead tasks past keep_results, also spared ones
+    uint64_t detail_bytes;           //  Live bytes of the tasks' details (policy/details.h)
+    uint32_t detailed [ENDS_OLD_DEAD];  //  First task of a list that may have any; or 0
 } ends_t;
 
 //  Returns the list that has an ended task.
@@ -47,6 +49,8 @@ ends_add (ends_t *self, task_t *tasks, uint32_t slot)
         self->single_dead += !task->batch;
         self->old_dead += task->old;
     }
+    else if (!self->detailed [ends_list_of (task)])
+        self->detailed [ends_list_of (task)] = slot;
 }
 
 //  Removes a task, which is then neither spared nor old.
@@ -54,6 +58,8 @@ static inline void
 ends_remove (ends_t *self, task_t *tasks, uint32_t slot)
 {
     task_t *task = &tasks [slot];
+    if (task->state != STINT_DEAD && self->detailed [ends_list_of (task)] == slot)
+        self->detailed [ends_list_of (task)] = task->node.next;
     task_list_remove (&self->lists [ends_list_of (task)], tasks, slot);
     if (task->state == STINT_DEAD) {
         self->single_dead -= !task->batch;

@@ -13,6 +13,7 @@
 typedef enum {
     RANKING_TASKS,
     RANKING_BYTES,
+    RANKING_DETAILS,
     RANKINGS
 } ranking_by_t;
 

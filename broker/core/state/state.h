@@ -81,6 +81,13 @@ typedef struct {
     bool is_tight;        //  A push has found little room, and room_make_bytes is not done
 } store_use_t;
 
+//  The room for the details of ended tasks: see details.h. It is not durable.
+
+typedef struct {
+    int64_t yields_until;  //  No details are kept until this time
+    bool closed;           //  There is no room for details now
+} details_room_t;
+
 //  State of the search for tasks to evict: see evictable.h.
 
 typedef struct {
@@ -182,6 +189,7 @@ struct core {
     store_use_t store;              //  Use of limits.store_max
     memory_use_t memory;            //  Use of the memory budget
     ranking_t rankings [RANKINGS];  //  Groups by the use of their ended tasks
+    details_room_t details;         //  Room for task records and recaps
     room_search_t search;           //  Search for tasks to evict
     gone_ring_t gone;               //  Why recent tasks were deleted
     state_limits_t limits;          //  Configured limits

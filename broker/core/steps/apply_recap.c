@@ -3,15 +3,38 @@
 
 #include "broker/core/steps/apply_recap.h"
 
+static void
+s_hold (core_t *core, const task_t *task, uint32_t slot)
+{
+    recaps_t *recaps = &core->recaps;
+    const recap_t *recap = &recaps->rows.pool [slot];
+    journal_hold (core->journal, recap->place);
+    if (recap->last == 0)
+        return;
+    recaps->bytes += recap->place.size;
+    row_group (core, task->group)->ends.detail_bytes += recap->place.size;
+    recap_ages_push (&recaps->ages, recaps->rows.pool, slot);
+}
+
+static void
+s_drop (core_t *core, const task_t *task, uint32_t slot)
+{
+    recaps_t *recaps = &core->recaps;
+    const recap_t *recap = &recaps->rows.pool [slot];
+    journal_drop (core->journal, recap->place);
+    if (recap->last == 0)
+        return;
+    recaps->bytes -= recap->place.size;
+    row_group (core, task->group)->ends.detail_bytes -= recap->place.size;
+    recap_ages_remove (&recaps->ages, recaps->rows.pool, slot);
+}
+
 void
 apply_no_recap (core_t *core, task_t *task)
 {
-    recaps_t *recaps = &core->recaps;
-    uint32_t slot = recap_pool_find (&recaps->rows, task->id);
-    journal_drop (core->journal, recaps->rows.pool [slot].place);
-    recaps->bytes -= recaps->rows.pool [slot].place.size;
-    recap_ages_remove (&recaps->ages, recaps->rows.pool, slot);
-    recap_pool_remove (&recaps->rows, slot);
+    uint32_t slot = recap_pool_find (&core->recaps.rows, task->id);
+    s_drop (core, task, slot);
+    recap_pool_remove (&core->recaps.rows, slot);
     task->recap = false;
 }
 
@@ -26,19 +49,24 @@ apply_recap (core_t *core, task_t *task, const record_t *record, stint_bytes_t p
     int64_t at = stint_read_signed (&reader);
     uint64_t last = stint_read_number (&reader);
     stint_bytes_t payload = stint_read_bytes (&reader);
+    stint_read_skip (&reader);  //  The failure
+    bool has_list = stint_read_find (&reader, RECAP_RECEIVED);
+    stint_bytes_t received =
+        has_list ? stint_read_bytes (&reader) : (stint_bytes_t){NULL, 0};
     if (reader.bad || at < 0 || at > STEPS_NEVER || task->state != STINT_DONE)
         return "it has an invalid history of a task";
+    if ((uint32_t) last == 0 && received.size == 0)
+        return NULL;
 
-    recaps_t *recaps = &core->recaps;
-    uint32_t slot = recap_pool_add (&recaps->rows, task->id);
-    recap_t *recap = &recaps->rows.pool [slot];
+    uint32_t slot = recap_pool_add (&core->recaps.rows, task->id);
+    recap_t *recap = &core->recaps.rows.pool [slot];
+    const journal_place_t nowhere = {0};
     recap->at = at;
     recap->last = (uint32_t) last;
-    recap->place = record_place (record, packed);
-    recap->payload = record_place (record, payload);
-    recap_ages_push (&recaps->ages, recaps->rows.pool, slot);
-    journal_hold (core->journal, recap->place);
-    recaps->bytes += recap->place.size;
+    recap->received = received.size > 0 ? record_place (record, received) : nowhere;
+    recap->place = recap->last > 0 ? record_place (record, packed) : recap->received;
+    recap->payload = recap->last > 0 ? record_place (record, payload) : nowhere;
+    s_hold (core, task, slot);
     task->recap = true;
     return NULL;
 }
@@ -53,5 +81,28 @@ apply_recaps_gone (core_t *core, const record_recaps_gone_t *record)
             break;
         apply_no_recap (core, row_task (core, tasks_find (&core->tasks, oldest->id)));
     }
+    return NULL;
+}
+
+//  The list is held first, because a block without live bytes would leave the memory even
+//  if there is no disk.
+
+const char *
+apply_recap_gone (core_t *core, const record_recap_gone_t *record)
+{
+    task_t *task = row_task (core, tasks_find (&core->tasks, record->id));
+    if (!recaps_has_history (&core->recaps, task))
+        return NULL;
+    uint32_t slot = recap_pool_find (&core->recaps.rows, task->id);
+    recap_t *recap = &core->recaps.rows.pool [slot];
+    if (recap->received.size == 0) {
+        apply_no_recap (core, task);
+        return NULL;
+    }
+    journal_hold (core->journal, recap->received);
+    s_drop (core, task, slot);
+    recap->last = 0;
+    recap->place = recap->received;
+    recap->payload = (journal_place_t){0};
     return NULL;
 }

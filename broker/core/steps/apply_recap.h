@@ -17,4 +17,7 @@ void apply_no_recap (core_t *core, task_t *task);
 //  Deletes the recaps of all tasks that have succeeded up to the time of the record.
 const char *apply_recaps_gone (core_t *core, const record_recaps_gone_t *record);
 
+//  Deletes the recap of a task, or makes it bare if the task has received messages.
+const char *apply_recap_gone (core_t *core, const record_recap_gone_t *record);
+
 #endif

@@ -3,11 +3,11 @@
 
 #include "broker/core/steps/commands_recap.h"
 
+#include "broker/core/policy/details.h"
 #include "broker/core/policy/disk_reserve.h"
 #include "broker/core/query/query_inside.h"
 #include "broker/core/query/query_write.h"
 #include "broker/core/state/task_meta.h"
-#include "broker/core/steps/policy_recap.h"
 
 //  Appends the steps of the answer in core->state. Returns where the next page begins.
 
@@ -52,21 +52,17 @@ s_write_messages (const successor_t *next, stint_writer_t *out)
     }
 }
 
-stint_bytes_t
-recap_make (core_t *core, int64_t now, const successor_t *next, size_t result_bytes)
+static void
+s_write (core_t *core, int64_t now, const successor_t *next, uint32_t last,
+         stint_writer_t *out)
 {
     const task_t *task = next->task;
     const stint_bytes_t none = {NULL, 0};
-    uint32_t last = steps_next (&core->steps, task->id) - 1;
-    if (last == 0 || disk_is_stalled (core))  //  Reading from the disk would block
-        return none;
     journal_place_t payload = task_payload (task);
     journal_place_t failure = task->result;
     if (failure.size > RECAP_FAILURE)  //  The next byte tells where a character ends
         failure.size = RECAP_FAILURE + 1;
 
-    stint_writer_t *out = &core->recaps.draft;
-    out->size = 0;
     stint_write_signed (out, now);
     stint_write_number (out, last);
     bool keeps = payload.size <= RECAP_PAYLOAD
@@ -78,7 +74,26 @@ recap_make (core_t *core, int64_t now, const successor_t *next, size_t result_by
     s_write_messages (next, out);
     stint_write_map_close (out, map);
     s_write_steps (core, now, task->id, last, out);
-    bool fits = out->size <= recap_budget (core)
-                && out->size + result_bytes <= disk_left_for_results (core);
-    return fits ? stint_writer_bytes (out) : none;
+}
+
+stint_bytes_t
+recap_make (core_t *core, int64_t now, const successor_t *next, size_t result_bytes)
+{
+    const stint_bytes_t none = {NULL, 0};
+    uint32_t last = steps_next (&core->steps, next->task->id) - 1;
+    uint64_t left = disk_left_for_results (core);
+    stint_writer_t *out = &core->recaps.draft;
+    if (last == 0)
+        return none;
+    if (!disk_is_stalled (core)) {  //  Reading from the disk would block
+        out->size = 0;
+        s_write (core, now, next, last, out);
+        if (out->size <= details_budget (core, now) && out->size + result_bytes <= left)
+            return stint_writer_bytes (out);
+    }
+    if (next->received.size == 0 || !core_may_write (core, RECORD_RECAP_GONE))
+        return none;
+    out->size = 0;
+    recap_write_bare (now, next->received, out);
+    return out->size + result_bytes <= left ? stint_writer_bytes (out) : none;
 }

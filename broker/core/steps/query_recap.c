@@ -58,10 +58,7 @@ s_copy_number (stint_reader_t map, const char *name, stint_writer_t *out)
 stint_bytes_t
 query_recap_received (const core_t *core, const task_t *task)
 {
-    stint_reader_t reader = s_open (core, recaps_of (&core->recaps, task));
-    stint_read_skip (&reader);  //  The failure
-    return stint_read_find (&reader, RECAP_RECEIVED) ? stint_read_bytes (&reader)
-                                                     : (stint_bytes_t){NULL, 0};
+    return task_bytes (core, recaps_of (&core->recaps, task)->received);
 }
 
 void
@@ -98,7 +95,7 @@ bool
 query_recap_steps (core_t *core, const stint_message_t *message, int64_t now)
 {
     const task_t *task = row_task (core, tasks_find (&core->tasks, message->id));
-    if (!task->recap)
+    if (!recaps_has_history (&core->recaps, task))
         return false;
     const recap_t *recap = recaps_of (&core->recaps, task);
     stint_reader_t reader = s_open (core, recap);

@@ -5,6 +5,13 @@
 
 #include "broker/core/apply/apply_body.h"
 
+static void
+s_count (core_t *core, const task_t *task, int64_t bytes)
+{
+    core->task_records.bytes += (uint64_t) bytes;
+    row_group (core, task->group)->ends.detail_bytes += (uint64_t) bytes;
+}
+
 //  Returns the live bytes that the payload of a done task adds to those of its metadata.
 
 static uint32_t
@@ -32,7 +39,7 @@ s_keep_payload (core_t *core, task_t *task)
     journal_place_t whole = task->payload;
     uint32_t bytes = s_payload_bytes (task);
     journal_hold_cold (core->journal, whole.block, bytes);
-    core->task_records.bytes += bytes;
+    s_count (core, task, bytes);
     s_release_payload (core, task);
     task->payload = whole;
 }
@@ -44,7 +51,7 @@ s_drop_payload (core_t *core, task_t *task)
     if (bytes == 0)
         return;
     journal_drop_cold (core->journal, task->payload.block, bytes);
-    core->task_records.bytes -= bytes;
+    s_count (core, task, -(int64_t) bytes);
     task->payload.offset += task->payload.size - task->meta;
     task->payload.size = task->meta;
     if (task->meta == 0)
@@ -69,7 +76,7 @@ s_keep_record (core_t *core, task_t *task, const record_t *record, stint_bytes_t
     uint32_t ran_ms = own.ran_ms < UINT32_MAX ? (uint32_t) own.ran_ms : UINT32_MAX;
     *row_task_record (core, task) = (task_record_row_t){place.offset, place.size, ran_ms};
     journal_hold_cold (core->journal, place.block, place.size);
-    core->task_records.bytes += place.size;
+    s_count (core, task, place.size);
     if (own.function.size > 0)
         functions_join (&core->functions, row_task_slot (core, task), task, own.function);
     if (done && own.oversize == 0 && s_payload_bytes (task) > 0)
@@ -98,7 +105,7 @@ apply_no_task_record (core_t *core, task_t *task)
     if (core->task_records.bytes == 0 || row->size == 0)
         return;
     journal_drop_cold (core->journal, task->result.block, row->size);
-    core->task_records.bytes -= row->size;
+    s_count (core, task, -(int64_t) row->size);
     *row = (task_record_row_t){0};
     if (task->state == STINT_DONE) {
         s_drop_payload (core, task);

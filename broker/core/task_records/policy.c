@@ -1,4 +1,4 @@
-//  task_records/policy: makes the records of tasks, and evicts them when room is short
+//  task_records/policy: makes the records of tasks
 //  SPDX-License-Identifier: MPL-2.0
 
 #include "broker/core/task_records/policy.h"
@@ -6,23 +6,16 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/apply/hold.h"
 #include "broker/core/policy/disk_reserve.h"
-#include "broker/core/policy/memory_budget.h"
 #include "broker/core/state/task_meta.h"
-#include "broker/core/steps/policy_recap.h"
 #include "common/proto/stint_reason.h"
 #include "common/text/stint_text.h"
 
 #define SMALL_BYTES 64  //  The reserve of the disk allows for such a record with any result
-#define YIELD_MS 60000  //  Time without records after the store has refused a push
-#define EVICT_SHARE 64  //  Part of the budget that an eviction frees in advance: 1/64
-
-//  ---------------------------------------------------------------------------------
-//  New records
 
 static bool
 s_is_due (const core_t *core, const task_t *task)
 {
-    return task_record_is_wanted (core, task) && !core->task_records.closed
+    return task_record_is_wanted (core, task) && !core->details.closed
            && !disk_is_short (core);
 }
 
@@ -113,50 +106,4 @@ task_record_of_cancel (const core_t *core, int64_t now, const task_t *task,
     task_record_t self = {.ran_ms = 0};
     s_describe_attempt (core, now, task, &self);
     return task_record_pack (&self, out);
-}
-
-//  ---------------------------------------------------------------------------------
-//  Eviction
-
-uint64_t
-task_records_budget (const core_t *core, int64_t now)
-{
-    if (now < core->task_records.yields_until)
-        return 0;
-    uint64_t others = journal_totals (core->journal).live - core->task_records.bytes;
-    uint64_t disk = recap_room (core, others), memory = memory_budget_for_records (core);
-    return disk < memory ? disk : memory;
-}
-
-void
-task_records_yield (core_t *core, int64_t now)
-{
-    core->task_records.yields_until = now + YIELD_MS;
-}
-
-//  The search goes round through the task ids. Its steps are as short as the excess allows,
-//  and only those that find a record are written.
-
-bool
-task_records_evict (core_t *core, int64_t now)
-{
-    task_records_t *self = &core->task_records;
-    uint64_t budget = task_records_budget (core, now);
-    self->closed = budget == 0;
-    if (self->bytes <= budget || !core_may_write (core, RECORD_TASK_RECORDS_GONE))
-        return false;
-    uint64_t excess = self->bytes - budget + budget / EVICT_SHARE, found = 0;
-    uint64_t first = tasks_skip (&core->tasks, self->hand ? self->hand : 1, core->next_id);
-    uint64_t id = first;
-    for (; id < core->next_id && id < first + TASK_RECORDS_STEP && found < excess; id++) {
-        const task_t *task = row_task (core, tasks_find (&core->tasks, id));
-        uint32_t size = row_task_record (core, task)->size;
-        if (size > 0)
-            found += size + (task->state == STINT_DONE ? task_payload (task).size : 0);
-    }
-    self->hand = id < core->next_id ? id : 0;
-    if (found > 0)
-        apply_now (
-            core, &RECORD (TASK_RECORDS_GONE, .id = first, .further = id - first - 1).head);
-    return true;
 }

@@ -1,9 +1,7 @@
-//  task_records/policy: makes the records of tasks, and evicts them when room is short
+//  task_records/policy: makes the records of tasks
 //  SPDX-License-Identifier: MPL-2.0
 //
-//  Records never cause the refusal of a push for long. They get the room that recaps leave
-//  of their share (steps/policy_recap.h), and all of them give way to a push that the store
-//  has refused.
+//  policy/details.h evicts them when room is short.
 
 #ifndef TASK_RECORDS_POLICY_H
 #define TASK_RECORDS_POLICY_H
@@ -26,15 +24,5 @@ stint_bytes_t task_record_of_success (core_t *core, int64_t now, const task_t *t
 //  Returns the record of a task that is cancelled, which lies in `out`, or no bytes.
 stint_bytes_t task_record_of_cancel (const core_t *core, int64_t now, const task_t *task,
                                      stint_writer_t *out);
-
-//  Returns how many bytes all records may take now.
-uint64_t task_records_budget (const core_t *core, int64_t now);
-
-//  Notes that the store had no room for a push.
-void task_records_yield (core_t *core, int64_t now);
-
-//  Evicts some records if they exceed their budget, in the order of the task ids. Returns
-//  true if more work remains.
-bool task_records_evict (core_t *core, int64_t now);
 
 #endif

@@ -49,9 +49,6 @@ typedef struct {
 typedef struct {
     task_record_row_t *rows;  //  A row for the slot of each task
     uint64_t bytes;           //  Live bytes of all records, and of their payloads
-    uint64_t hand;            //  Task id at which the next eviction begins; not durable
-    int64_t yields_until;     //  No records are kept until this time; not durable
-    bool closed;              //  There is no room for records now; not durable
     stint_writer_t draft;     //  Buffer for a new record
     stint_writer_t parts;     //  Buffer for its terms and failed attempts
 } task_records_t;

@@ -105,12 +105,28 @@ Test (recap, is_evicted_for_good_before_the_disk_is_full)
     cr_assert_eq (rig_task (s_it.rig, 1)->result.size, strlen ("loaf"));
 }
 
+Test (recap, a_repeated_message_is_recognized_after_the_eviction)
+{
+    step_scene_message (&s_it, "note", "hello", "first");
+    step_scene_wait (&s_it, "boss", 12, "note", 0);
+    s_succeed ();
+    disk_measure (s_it.rig->core, 0, 3 * s_it.rig->core->recaps.bytes);
+    rig_turn (s_it.rig);
+    rig_crash (s_it.rig, s_it.rig->sealed);
+    s_it.client = rig_open (s_it.rig);
+    cr_assert_eq (s_it.rig->core->recaps.bytes, 0);
+    step_scene_message (&s_it, "note", "hello", "first");
+    step_scene_accepted (&s_it);
+}
+
 Test (recap, gives_way_to_tasks_in_a_small_store)
 {
     static char payload [30000];
     memset (payload, 'x', sizeof payload - 1);
-    s_it.rig->core->limits.store_max = 100000;
     s_succeed ();
+    s_it.rig->core->limits.store_max = 40 * s_it.rig->core->recaps.bytes;
+    payload [12 * s_it.rig->core->recaps.bytes] = '\0';
+    rig_turn (s_it.rig);
     cr_assert (rig_task (s_it.rig, 1)->recap);
     rig_push (s_it.rig, s_it.client, "cake", 2, 1, payload);
     cr_assert (rig_task (s_it.rig, 2));

@@ -1,7 +1,7 @@
 //  test_task_records: which tasks get a record, who may read it, and when it gives way
 //  SPDX-License-Identifier: MPL-2.0
 
-#include "broker/core/task_records/policy.h"
+#include "broker/core/policy/details.h"
 #include "client/shared/print/answer.h"
 #include "tests/support/rig_query.h"
 
@@ -124,11 +124,29 @@ Test (task_records, records_give_way_to_pushes_and_stay_deleted)
 {
     s_begin_with (STINT_YES);
     uint64_t id = s_run (CALL);
-    task_records_yield (s_rig->core, s_rig->now);
+    details_yield (s_rig->core, s_rig->now);
     rig_pass (s_rig, 1500);
     cr_expect (!s_has_record (id) && !s_has_record (s_run (CALL)));
     s_crash ();
     cr_expect (!s_has_record (id) && s_rig->core->task_records.bytes == 0);
+}
+
+Test (task_records, a_busy_group_loses_its_own_oldest_records)
+{
+    static char payload [1000];
+    memset (payload, 'x', sizeof payload - 1);
+    s_begin_with (STINT_YES);
+    s_rig->core->limits.store_max = 200000;
+    rig_push (s_rig, s_client, "nightly", ++s_pushed, 1, CALL);
+    uint32_t nightly = rig_open (s_rig);
+    rig_ready (s_rig, nightly, 78, "nightly", 1);
+    rig_result (s_rig, nightly, 1, rig_given (s_rig, nightly, 1), 0, "fine", 0);
+    uint64_t first = s_run (payload), last = 0;
+    for (int count = 0; count < 100; count++)
+        last = s_run (payload);
+    cr_expect (s_has_record (1) && s_has_record (last));
+    cr_expect (rig_task (s_rig, first) && !s_has_record (first));
+    cr_expect_leq (details_bytes (s_rig->core), 200000 / 4);
 }
 
 Test (task_records, a_key_that_sees_only_its_own_tasks_gets_no_record_and_no_function)
