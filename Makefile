@@ -332,7 +332,7 @@ $(B)/raft: packages
 	[ $$new = "$$old" ] || echo $$new > $@
 
 #  The answer comes after make has chosen the objects, so those of the other answer are empty.
-WITH_RAFT := $(addprefix $(B)/broker/cluster/raft/,replica.o replica_raft.o replica_memory.o)
+WITH_RAFT := $(addprefix $(B)/broker/cluster/raft/,replica.o replica_raft.o replica_memory.o replica_library.o)
 WITHOUT_RAFT := $(B)/broker/cluster/raft/replica_absent.o
 source_if_raft = $(if $(filter $1,$(file < $(B)/raft)),$<,-w -x c - < /dev/null)
 $(WITH_RAFT): SOURCE = $(call source_if_raft,yes)

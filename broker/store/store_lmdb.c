@@ -49,6 +49,7 @@ struct store {
     bool begun;         //  There was an append or trim since the store was opened
     bool stopped;       //  The file could not be read or cut
     uint64_t owned;     //  The first bytes of the file, whose space is allocated
+    bool in_place;      //  Large blocks may be read in place: see "Reading"
     MDB_txn *reader;    //  Reset between calls, so that it blocks no pages from reuse
     uint8_t *slice;     //  Buffer for a block that cannot be read in place
     size_t slice_size;  //  Size of the buffer
@@ -88,6 +89,9 @@ s_start (store_t *self)
         return false;
     }
     mdb_txn_reset (self->reader);
+    int major, minor, patch;
+    mdb_version (&major, &minor, &patch);
+    self->in_place = major == 0 && minor == 9;
     self->owned = space_owned (file->watch);
     self->cow.possible = cow_is_possible (file->watch);
     self->epoch = file->meta.epoch;
@@ -136,6 +140,10 @@ s_lmdb_epoch (const store_t *self)
 //  until the block is deleted. A smaller block may share its page, which LMDB copies when a
 //  neighbour changes. So large blocks are read in place, without a transaction that would
 //  block other pages from reuse, and small blocks are copied.
+//
+//  LMDB only promises a value until the end of its transaction. That large values stay in
+//  place is how the releases 0.9 work, so s_start checks the version of the loaded library.
+//  With any other one, all blocks are copied.
 
 //  Loads bytes of the map into memory. Returns 0, or EIO where access would cause SIGBUS.
 
@@ -329,6 +337,11 @@ s_lmdb_read (store_t *self, uint64_t number, size_t offset, size_t size)
         //  Read in one request to the disk; page by page takes four times as long
         s_touch (data + offset, size, page_size, MADV_WILLNEED);
         rc = s_touch (data + offset, size, page_size, MADV_POPULATE_READ);
+    }
+    if (rc == 0 && data != self->slice && !self->in_place) {
+        s_reserve (self, size);
+        data = memcpy (self->slice, data + offset, size);
+        offset = 0;
     }
     mdb_txn_reset (self->reader);
     return rc ? none : (stint_bytes_t){data + offset, size};

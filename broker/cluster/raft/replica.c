@@ -3,7 +3,8 @@
 //
 //  Every event goes through s_step, which passes it to libraft and carries out the updates
 //  that libraft returns. The sections before it add what libraft 0.22 lacks: longer
-//  time-outs, votes of new members, detection of rollbacks, and flow control.
+//  time-outs, votes of new members, detection of rollbacks, and flow control. Some of them
+//  write private members of libraft, which replica_library.c checks at the start.
 //
 //  A majority of copies commits a block only if the present leader wrote it; older blocks
 //  are committed along with it (section 5.4.2). So a new leader first writes a block

@@ -3,8 +3,6 @@
 
 #include "broker/cluster/raft/replica_memory.h"
 
-#include "broker/cluster/raft/replica.h"
-
 #include <stdlib.h>
 
 //  Returns the configuration that the broker has allocated for an event, or null.
@@ -82,10 +80,4 @@ replica_memory_probe (void)
     replica_memory_t last = s_try (&raft, &event, &raft.configuration_committed);
     raft_close (&raft, NULL);
     return first == last ? first : REPLICA_MEMORY_MIXED;
-}
-
-bool
-replica_knows_library (void)
-{
-    return replica_memory_probe () != REPLICA_MEMORY_MIXED;
 }
