@@ -800,6 +800,12 @@ core_move (core_t *self, int64_t now, uint64_t number, stint_bytes_t block,
     journal_moved (self->journal, number);
 }
 
+uint64_t
+core_count_tasks (const core_t *self)
+{
+    return self->tasks.tasks.count;
+}
+
 totals_t
 core_totals (const core_t *self)
 {

@@ -150,6 +150,9 @@ const char *core_needs_text (const core_t *self, uint32_t need);
 const totals_t *core_counters (const core_t *self);
 totals_t core_totals (const core_t *self);
 
+//  Returns the member `tasks` of these, without a walk over the groups.
+uint64_t core_count_tasks (const core_t *self);
+
 //  ---------------------------------------------------------------------------------
 //  Sessions
 

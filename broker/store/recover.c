@@ -42,7 +42,7 @@ typedef struct {
 static void
 s_provide (s_recovery_t *self)
 {
-    uint64_t tasks = core_totals (self->core).tasks;
+    uint64_t tasks = core_count_tasks (self->core);
     if (tasks < S_MANY)
         return;
     size_t ahead = tasks * S_AHEAD_EACH < S_AHEAD ? tasks * S_AHEAD_EACH : S_AHEAD;

@@ -84,7 +84,7 @@ s_take_size (alerts_t *self, uint64_t used, uint64_t most)
         alert_add (self, "disk_full", percent < REFUSING ? ALERT_WAITS : ALERT_FAILS, "");
     alert_say (alert,
                "the store has %" PRIu64 " %% of the bytes that store/size_max allows: "
-               "tasks that do not fit are refused",
+               "ended tasks are evicted, and then tasks that do not fit are refused",
                percent);
 }
 

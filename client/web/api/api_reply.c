@@ -216,7 +216,7 @@ api_advice_of (const api_visit_t *self, const stint_answer_t *answer)
     if (answer->status == STINT_ERR_NOT_FOUND && self->wish.texts [API_FROM])
         return "the steps of a task: GET /api/steps/TASK";
     if (answer->status == STINT_ERR_NOT_FOUND && self->wish.task)
-        return "an ended task is deleted after keep_results of its group, 24h by default";
+        return "how long each group keeps its ended tasks: stint status";
     if ((answer->status == STINT_ERR_FULL || answer->status == STINT_ERR_UNREACHABLE)
         && !*answer->hint)
         return "send the request again later";
