@@ -534,7 +534,7 @@ s_ask_cluster (broker_t *self)
         return;
     cluster_tell_records (cluster, self->core);
     cluster_keep_room (cluster, disk_reserve (self->core), disk_margin (self->core),
-                       journal_totals (self->journal).weight);
+                       journal_totals (self->journal));
     disk_note_standby (self->core, cluster_full_capacity (cluster));
     cluster_share_keys (cluster, self->core, self->now);
     if (auth_heed (self->entrants.keys, core_access (self->core)))

@@ -109,9 +109,10 @@ s_load (int argc, char **argv)
             "this broker was built without libraft, so it cannot join a "
             "cluster; install libraft and run make again");
     else if (stint_config_text (config, "broker/cluster") && !replica_knows_library ())
-        stint_config_add_fault (config, "broker/cluster",
-                                "the installed libraft is a development build with which "
-                                "the broker would leak memory; install the release 0.22.1");
+        stint_config_add_fault (
+            config, "broker/cluster",
+            "the installed libraft differs from the release 0.22.1 in a way "
+            "that the broker cannot use; install that release");
     if (stint_config_text (config, "broker/cluster")
         && stint_config_boolean (config, "ephemeral"))
         stint_config_add_fault (
@@ -500,7 +501,7 @@ s_await_name (void *argument, int file, const char *why, int *code)
             return true;
         items [1].fd = standby_fd (self->standby);
         poll (items, 2, -1);
-        standby_answer (self->standby, why, "");
+        standby_answer (self->standby, why, NULL);
         s_control (NULL, self);
     }
     *code = failure;
@@ -516,8 +517,7 @@ s_stand_by (s_main_t *self, cluster_t *cluster)
     int code = s_open_standby (self);
     while (!code && !self->draining
            && !cluster_follow (cluster, standby_fd (self->standby))) {
-        standby_answer (self->standby, cluster_standby_reason (cluster),
-                        cluster_leader_endpoint (cluster));
+        standby_answer (self->standby, cluster_standby_reason (cluster), cluster);
         s_control (NULL, self);
     }
     standby_destroy (&self->standby);

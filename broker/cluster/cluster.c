@@ -3,6 +3,7 @@
 
 #include "broker/cluster/cluster_inside.h"
 
+#include "broker/cluster/cluster_relay.h"
 #include "broker/cluster/cluster_search.h"
 #include "broker/cluster/cluster_view.h"
 #include "broker/cluster/cluster_watch.h"
@@ -19,13 +20,14 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#define MESSAGES_MAX 256  //  Taken from other brokers in one turn
-#define APPLY_MS 1        //  Longest time that a follower applies blocks in one go
-#define BEHIND_MAX 100    //  Blocks that a new leader applies in a moment
-#define TRIM_MS 1000      //  Between two trims, each of which syncs the hard state
-#define BINDS_MAX 20      //  Attempts to bind an address that was free
-#define BIND_AGAIN_MS 20  //  Time between two of them
-#define LOOKUP_MS 500     //  Time between two lookups of the own name
+#define MESSAGES_MAX 256      //  Taken from other brokers in one turn
+#define APPLY_MS 1            //  Longest time that a follower applies blocks in one go
+#define BEHIND_MAX 100        //  Blocks that a new leader applies in a moment
+#define TRIM_MS 1000          //  Between two trims, each of which syncs the hard state
+#define LAG_SLACK (8u << 20)  //  Bytes that a leader keeps for lagging members in any case
+#define BINDS_MAX 20          //  Attempts to bind an address that was free
+#define BIND_AGAIN_MS 20      //  Time between two of them
+#define LOOKUP_MS 500         //  Time between two lookups of the own name
 
 //  ---------------------------------------------------------------------------------
 //  Beginning and end
@@ -174,7 +176,8 @@ s_take (cluster_t *self, int64_t now, const stint_bytes_t *frames, size_t count)
 {
     if (count == 1
         && (cluster_take_hello (self, now, frames [0])
-            || cluster_take_key (self, frames [0])))
+            || cluster_take_key (self, frames [0])
+            || cluster_take_handover (self, frames [0])))
         return;
     replica_taken_t taken =
         replica_receive (self->replica, now, frames [0], frames + 1, count - 1);
@@ -225,6 +228,29 @@ s_tell_members (cluster_t *self)
                stint_field_number ("voting", members_voters (members)));
 }
 
+//  Returns true if the disk holds more for lagging members than a new copy would cost them.
+//  The journal takes up to twice its live bytes, so the store then takes three times these.
+
+static bool
+s_keeps_too_much (const cluster_t *self)
+{
+    uint64_t weight = self->room.weight;
+    uint64_t copy = weight < self->room.live ? weight : self->room.live;
+    return cluster_disk_used (self->disk) > weight + copy + LAG_SLACK;
+}
+
+//  Returns the block up to which a trim waits for no member. A member that only lacks the
+//  blocks that were freed since the last trim is not slow, however many these are.
+
+static uint64_t
+s_must_trim (const cluster_t *self, int64_t now)
+{
+    if (cluster_disk_used (self->disk) > self->options.store.size_max / 2)
+        return self->trim_to;
+    uint64_t must = cluster_trim_past_full (self, now);
+    return must < self->trim_was && s_keeps_too_much (self) ? self->trim_was : must;
+}
+
 //  Trims what cluster_trim has named, when it is time: each trim syncs the hard state.
 
 static void
@@ -234,9 +260,8 @@ s_trim (cluster_t *self, int64_t now)
         || self->room.stalled_ms)
         return;
     self->trim_at = now + TRIM_MS;
-    uint64_t must = cluster_disk_used (self->disk) > self->options.store.size_max / 2
-                        ? self->trim_to
-                        : cluster_trim_past_full (self, now);
+    uint64_t must = s_must_trim (self, now);
+    self->trim_was = self->trim_to;
     cluster_disk_trim (self->disk, replica_trim (self->replica, now, self->trim_to, must));
 }
 

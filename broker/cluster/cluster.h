@@ -80,9 +80,9 @@ void cluster_transfer_leadership (cluster_t *self);
 
 //  Sets how many bytes of disk space the broker that serves keeps free. When there are
 //  hardly more, another broker leads that has room. `margin` is a part of the reserve
-//  (disk_reserve.h), and `weight` the bytes that the journal takes on a disk.
+//  (disk_reserve.h), and `journal` has the sizes of its journal.
 void cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin,
-                        uint64_t weight);
+                        journal_totals_t journal);
 
 //  Returns the largest journal that a member with a full disk can hold, or 0 when no other
 //  member is full.

@@ -44,6 +44,7 @@ typedef struct {
     uint64_t reserve;     //  Room that the broker keeps while it serves
     uint64_t margin;      //  Part of the reserve that is not for compaction
     uint64_t weight;      //  Bytes of the journal while the broker serves
+    uint64_t live;        //  Its live bytes
     uint64_t capacity;    //  Largest journal that the own disk can hold; 0: unknown
     uint64_t quorum;      //  Largest journal that enough other disks can hold; 0: unknown
     uint64_t standby;     //  Result of cluster_full_capacity
@@ -83,6 +84,7 @@ struct cluster {
     int64_t hello_at;           //  When the next hellos are due
     int64_t trim_at;            //  When blocks may be trimmed next
     uint64_t trim_to;           //  Blocks up to here are not needed any more
+    uint64_t trim_was;          //  The same at the last trim
     uint64_t opened;            //  Opening of the disk whose notifications are watched
     uint64_t told_leader;       //  Leader that was logged last
     uint32_t told_members;      //  Members and voters that were logged last
@@ -161,7 +163,7 @@ void cluster_let_lead (cluster_t *self, const member_t *member);
 void cluster_await_successor (cluster_t *self, int64_t now);
 
 //  Notes that blocks up to this one are not needed any more. They are trimmed within a
-//  second, or when the other brokers have them.
+//  second, or when the other brokers have them or lag too far behind.
 void cluster_trim (cluster_t *self, uint64_t number);
 
 #endif

@@ -290,11 +290,13 @@ cluster_look_for_room (cluster_t *self, int64_t now)
 }
 
 void
-cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin, uint64_t weight)
+cluster_keep_room (cluster_t *self, uint64_t reserve, uint64_t margin,
+                   journal_totals_t journal)
 {
     self->room.reserve = reserve;
     self->room.margin = margin;
-    self->room.weight = weight;
+    self->room.weight = journal.weight;
+    self->room.live = journal.live;
 }
 
 uint64_t

@@ -89,6 +89,7 @@ s_judge (const cluster_t *self, const member_t *member, const discovery_hello_t 
          "receives no messages from this broker"},
         {last && members_outdate (members, last->records), "too old",
          "is too old for the records of this cluster: upgrade it"},
+        {member->id == replica_leader (self->replica), "leader", NULL},
         {!look->near || lags, "catching up", "has not copied all blocks yet"},
         {!look->ready, "catching up", NULL},
         {true, "standby", NULL},
@@ -98,6 +99,16 @@ s_judge (const cluster_t *self, const member_t *member, const discovery_hello_t 
         at++;
     look->role = states [at].role;
     look->trouble = states [at].trouble;
+}
+
+//  A standby knows the blocks of the others only from their hellos, which are always behind
+//  under load. So it leaves the judgement of their lag to the leader.
+
+static bool
+s_follows (const cluster_t *self)
+{
+    uint64_t leader = replica_leader (self->replica);
+    return leader && leader != self->disk->hard_state.id;
 }
 
 //  This broker itself. Its own disk tells how it is.
@@ -145,7 +156,7 @@ cluster_look (const cluster_t *self, const member_t *member)
         look.silence = now - heard_at;
     look.runs = heard_at > 0 && look.silence < DISCOVERY_LOST_MS;
     //  A new leader that has written no block yet knows only the hellos
-    bool current = look.blocks >= replica_last (self->replica)
+    bool current = look.blocks >= replica_last (self->replica) || s_follows (self)
                    || replica_is_current (self->replica, member->id);
     look.near = look.runs && member->votes && look.blocks > 0
                 && look.blocks + NEAR_BLOCKS >= replica_last (self->replica);
@@ -209,6 +220,9 @@ cluster_successor (const cluster_t *self)
         cluster_look_t state = cluster_look (self, member);
         if (member->id == replica_leader (self->replica) || !state.near)
             continue;
+        //  The operator who asks a standby can reach that one
+        if (s_is_own (self, member) && !state.trouble)
+            return member;
         if (s_is_better (&state, &best)) {
             successor = member;
             best = state;
@@ -391,7 +405,7 @@ cluster_describe (cluster_t *self)
     char summary [TROUBLE_SIZE + 200];
     bool accepts;
     bool changing = self->request.term == replica_term (self->replica)
-                    || !replica_may_change (self->replica);
+                    || (!s_follows (self) && !replica_may_change (self->replica));
     out->size = 0;
     size_t map = stint_write_map_open (out);
     query_text (out, FIELD_LEADER, leader ? leader : "");

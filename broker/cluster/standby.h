@@ -3,11 +3,13 @@
 //
 //  A broker that follows listens at the endpoints at which it will serve. It answers each
 //  message with BYE, so that the peer turns to the next broker of its list at once, and can
-//  say why no broker serves it.
+//  say why no broker serves it. If it is ready, it also answers an operator who cannot
+//  reach the leader, and asks any member for the state of the cluster or for a handover.
 
 #ifndef BROKER_STANDBY_H
 #define BROKER_STANDBY_H
 
+#include "broker/cluster/cluster.h"
 #include "broker/net/listen_all.h"
 
 typedef struct standby standby_t;
@@ -25,8 +27,7 @@ void standby_destroy (standby_t **self_p);
 int standby_fd (const standby_t *self);
 
 //  Answers all messages that have arrived: this broker is a standby. `why` says for people
-//  why it is not ready, or is null if it is, and `leader` is the leader's endpoint for
-//  clients, or "".
-void standby_answer (standby_t *self, const char *why, const char *leader);
+//  why it is not ready, or is null if it is. `cluster` is null while the broker starts.
+void standby_answer (standby_t *self, const char *why, cluster_t *cluster);
 
 #endif

@@ -309,7 +309,8 @@ stint_client_write_query (stint_client_t *self, const stint_query_t *query, uint
     stint_client_value (self, 'i', query->task);
     stint_client_value (self, 'a', query->after);
     stint_client_value (self, 'c', query->limit);
-    stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : query->state);
+    uint64_t state = self->dealer.any_member ? 1 : query->state;
+    stint_client_value (self, 'x', reason ? STINT_DEAD_FOR : state);
     stint_client_value (self, 'w', worker);
     return deadline;
 }

@@ -68,6 +68,7 @@ s_ask_cluster (stint_client_t *self, const char *operation, const char *address)
     int64_t deadline = stint_client_request (self, STP_CLUSTER);
     stint_client_text (self, 'o', operation);
     stint_client_text (self, 'n', address);
+    stint_client_value (self, 'x', self->dealer.any_member);
     return stint_client_ask (self, STP_ACCEPTED, deadline);
 }
 

@@ -823,7 +823,7 @@ s_on_standby (stint_dealer_t *self, const stint_message_t *message)
     self->kept = true;
     if (self->pinned)
         s_report_standby (self, message);
-    else
+    else if (!self->any_member || message->state != 1)
         stint_dealer_lose (self);
     return true;
 }

@@ -74,6 +74,7 @@ typedef struct {
     char *key_file;                //  Key file for the broker; null for none
     bool refused;                  //  The last failure is permanent for the current call
     bool kept;                     //  `cause` is kept while other brokers fail
+    bool any_member;               //  A ready standby may answer requests about the cluster
     bool pinned;                   //  The answer of a standby is a permanent failure
     stint_standby_t standby;       //  That answer, in the current call
     stint_status_t status;         //  Kind of the last failure

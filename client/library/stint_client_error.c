@@ -114,6 +114,11 @@ stint_client_late (stint_client_t *self, bool sent)
     stint_status_t status;
     const char *cause = stint_dealer_cause (dealer, &status);
     s_advise (self, stint_dealer_hint (dealer));
+    if (dealer->brokers.only_standbys [0] && status == STINT_ERR_UNREACHABLE) {
+        cause = dealer->brokers.only_standbys;
+        s_advise (self, "check the way to the leader, or let another broker lead: "
+                        "stint cluster handover");
+    }
     if (!dealer->alive || !sent) {
         uint32_t tried = stint_brokers_tried (&dealer->brokers);
         char brokers [32] = "";
@@ -121,12 +126,13 @@ stint_client_late (stint_client_t *self, bool sent)
             snprintf (brokers, sizeof brokers, " %u brokers", tried);
         return stint_client_fail (self, status, "%s, tried%s for %s", cause, brokers, span);
     }
+    bool explains = !dealer->up || cause == dealer->brokers.only_standbys;
     bool moved = !dealer->heard && dealer->brokers.count > 1;
     return stint_client_fail (
         self, STINT_ERR_TIMEOUT,
         "no answer from the broker at %s within %s%s%s; the outcome is unknown",
         moved ? stint_brokers_last (&dealer->brokers) : dealer->endpoint, span,
-        dealer->up ? "" : "; ", dealer->up ? "" : cause);
+        explains ? "; " : "", explains ? cause : "");
 }
 
 stint_status_t

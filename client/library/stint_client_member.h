@@ -22,4 +22,13 @@ stint_client_standby (const stint_client_t *self)
     return self->dealer.standby;
 }
 
+//  Lets a standby answer the query `cluster`, and pass a handover on. Returns false if the
+//  last call has not failed at standbys that have a leader.
+static inline bool
+stint_client_ask_any_member (stint_client_t *self)
+{
+    self->dealer.any_member = self->dealer.brokers.only_standbys [0] != '\0';
+    return self->dealer.any_member;
+}
+
 #endif

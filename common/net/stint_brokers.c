@@ -82,6 +82,7 @@ stint_brokers_serve (stint_brokers_t *self)
     self->served = self->at;
     self->leader = self->tried = self->refused = self->failed = 0;
     self->standby = false;
+    self->named [0] = self->only_standbys [0] = '\0';
 }
 
 void
@@ -108,8 +109,13 @@ stint_brokers_next (stint_brokers_t *self, uint64_t chance)
     self->at = self->leader ? self->leader - 1 : self->served;
     if (self->standby)
         stint_brokers_hurry (self);
+    self->only_standbys [0] = '\0';
+    if (self->named [0])
+        snprintf (self->only_standbys, sizeof self->only_standbys,
+                  "only standbys answer; their leader %s cannot be reached", self->named);
     self->leader = self->tried = 0;
     self->standby = false;
+    self->named [0] = '\0';
     return stint_peer_backoff (self->failed++, chance);
 }
 
@@ -178,6 +184,8 @@ stint_brokers_bye (stint_brokers_t *self, const stint_message_t *message, char *
                          : "",
               text);
     bool known = !named || self->leader || s_learn (self, text);
+    if (named && known)
+        stint_text_copy_line (self->named, sizeof self->named, message->name);
     snprintf (hint, hint_size, "%s",
               !known ? "name all brokers of the cluster, separated by commas, in --broker"
                      : "");

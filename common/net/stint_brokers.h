@@ -34,6 +34,10 @@ typedef struct {
     uint32_t refused;  //  A bit for each broker that refuses this peer for good
     uint32_t failed;   //  Waits since a broker last served
     bool standby;      //  A standby has answered since the last wait
+    char named [STINT_ENDPOINT_MAX + 1];  //  The leader of that standby, if it may be tried
+    char only_standbys [STINT_ENDPOINT_MAX
+                        + 64];  //  For people: the last round has only reached standbys,
+                                //  and not their leader; or ""
     uint8_t timeouts [STINT_BROKERS_MAX + 1];  //  Of each broker, since one last served
 } stint_brokers_t;
 

@@ -179,9 +179,7 @@ s_fault_of (const core_t *core, const right_t *right, const stint_message_t *mes
                    ? NULL
                    : "the key may not manage workers: it takes a right to manage *";
     if (message->command == STP_CLUSTER)
-        return right_has (right, kind, stint_bytes_of ("*"))
-                   ? NULL
-                   : "the key may not manage the cluster: it takes a right to manage *";
+        return right_has (right, kind, stint_bytes_of ("*")) ? NULL : RIGHT_NO_CLUSTER;
     if (message->command == STP_BACKUP)
         return right_has (right, kind, stint_bytes_of ("*"))
                    ? NULL

@@ -13,6 +13,8 @@
 #define RIGHT_NAME_MAX STINT_KEY_NAME_MAX    //  Most bytes of a key's name
 #define RIGHT_NAMES_MAX STINT_KEY_NAMES_MAX  //  Most bytes of a list of groups
 
+#define RIGHT_NO_CLUSTER "the key may not manage the cluster: it takes a right to manage *"
+
 typedef enum {
     RIGHT_PUSH,    //  Push tasks, see and cancel them, take their results
     RIGHT_SERVE,   //  Work on tasks

@@ -11,8 +11,10 @@
 #include "client/cli/call/command_list.h"
 #include "client/library/stint_client_admin.h"
 #include "client/library/stint_client_key.h"
+#include "client/library/stint_client_member.h"
 #include "client/shared/print/answer.h"
 #include "common/os/stint_clock.h"
+#include "common/os/stint_say.h"
 #include "common/proto/stint_pack.h"
 #include "common/text/stint_text.h"
 
@@ -32,10 +34,17 @@ s_ask (command_call_t *call, stint_bytes_t *map)
     return stint_client_query (call->client, &query, map);
 }
 
+//  With `any_member`, asks a standby if the leader cannot be reached.
+
 static int
-s_connect (command_call_t *call, stint_bytes_t *map)
+s_connect (command_call_t *call, bool any_member, stint_bytes_t *map)
 {
     stint_status_t status = s_ask (call, map);
+    if (status == STINT_ERR_UNREACHABLE && any_member
+        && stint_client_ask_any_member (call->client)) {
+        stint_say ("stint: %s; asking a standby", stint_client_error (call->client));
+        status = s_ask (call, map);
+    }
     if (status == STINT_ERR_INVALID)
         return command_fail (COMMAND_UNREACHABLE, NULL,
                              "the broker at %s is too old to belong to a cluster",
@@ -97,7 +106,7 @@ static int
 s_list (command_call_t *call)
 {
     stint_bytes_t map;
-    int code = s_connect (call, &map);
+    int code = s_connect (call, true, &map);
     if (code != COMMAND_OK)
         return code;
     if (call->json)
@@ -186,7 +195,7 @@ s_hand_over (command_call_t *call)
 {
     char address [ADDRESS_SIZE];
     stint_bytes_t map;
-    int code = s_connect (call, &map);
+    int code = s_connect (call, true, &map);
     if (code != COMMAND_OK)
         return code;
     if (answer_count (map, FIELD_MEMBERS) == 0)
@@ -262,7 +271,7 @@ s_add (command_call_t *call)
 {
     const char *address = call->words [1];
     stint_bytes_t map;
-    int code = s_connect (call, &map);
+    int code = s_connect (call, false, &map);
     if (code != COMMAND_OK)
         return code;
     if (answer_count (map, FIELD_MEMBERS) == 0)
@@ -286,7 +295,7 @@ s_remove (command_call_t *call)
     const char *address = call->words [1];
     char heir [ADDRESS_SIZE];
     stint_bytes_t map;
-    int code = s_connect (call, &map);
+    int code = s_connect (call, false, &map);
     if (code == COMMAND_OK && answer_is (map, FIELD_LEADER, address)) {
         answer_text (map, FIELD_HEIR, heir, sizeof heir);
         code = s_let_lead (call, heir);
@@ -324,7 +333,8 @@ static const char s_cluster_text [] =
     "    HEARD     time since the leader last heard from the broker\n\n"
     "handover transfers leadership to ADDRESS, or to the most up-to-date broker,\n"
     "and waits for the transfer. A lagging broker gets up to 6 seconds to catch up.\n"
-    "Run handover before you shut down the leader's machine.\n\n"
+    "Run handover before you shut down the leader's machine. If only standbys can\n"
+    "be reached, one of them lists the members or passes the handover on.\n\n"
     "add makes a running broker a member, and waits until it has copied the store.\n"
     "First start that broker with an empty store, and list its own address and\n"
     "those of all members in --cluster.\n\n"

@@ -246,6 +246,7 @@ export class Peer {
             this.#leader = fields.n;
             this.#standby = `${this.endpoint} is a standby`;
             if (fields.n && !this.brokers.includes(fields.n)) this.#learn(fields.n);
+            else if (fields.n) this.#standby += `, and its leader ${fields.n} does not answer`;
             this.#fail("it is a standby");
             return;
         }

@@ -467,7 +467,9 @@ class Peer:
         if command == wire.BYE and fields.get("o") == "standby":
             self._leader = fields.get("n", "")
             self._about = f"{self.endpoint} is a standby"
-            if self._leader and self._leader not in self.address.brokers:
+            if self._leader in self.address.brokers:
+                self._about += f", and its leader {self._leader} does not answer"
+            elif self._leader:
                 self._about += f", the leader is {self._leader}"
                 if may_follow(self.endpoint, self._leader, self.address.key_file):
                     self._learned = self._leader

@@ -246,7 +246,7 @@ Test (cluster_change, next_leader_knows_that_the_disk_of_the_last_one_is_full)
     bool told [TRIO] = {
         false};  //  Has heard it; a standby has other needs, and says so soon
     trio_await_votes (leader);
-    cluster_keep_room (leader->cluster, UINT64_C (1) << 40, 0, 0);
+    cluster_keep_room (leader->cluster, UINT64_C (1) << 40, 0, (journal_totals_t){0});
     int64_t until = stint_clock_ms () + PATIENCE_MS;
     while (!next || !told [next - trio.brokers]) {
         cr_assert_lt (stint_clock_ms (), until, "%s",

@@ -50,7 +50,7 @@ Test (standby, reports_of_failed_handshakes_are_read)
         //  A thread writes the log
         struct pollfd ready [] = {{standby_fd (standby), POLLIN, 0}, {log [0], POLLIN, 0}};
         heard = poll (ready, 2, PATIENCE_MS) > 0;
-        standby_answer (standby, "it follows", "");
+        standby_answer (standby, "it follows", NULL);
         ssize_t size = read (log [0], line, sizeof line - 1);
         line [size > 0 ? size : 0] = '\0';
     }

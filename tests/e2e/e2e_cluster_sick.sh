@@ -1,0 +1,54 @@
+#!/bin/bash
+#  Lets a cluster work with a slow standby, and with a leader that clients cannot reach.
+#  SPDX-License-Identifier: MPL-2.0
+#
+#  Tier: system
+#  Needs: cluster
+
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+. tests/e2e/scene.sh e2e_cluster_sick
+. tests/e2e/cluster_scene.sh
+STINT_BROKER=$(places broker 1 2 3)
+export STINT_KEYS=$home/keys STINT_GROUP_DEFAULTS_RECORDS=no
+
+#  Lets a process run for 20 ms in each second: throttle PID
+throttle ()
+{
+    while kill -STOP "$1" && sleep 1 && kill -CONT "$1"; do sleep 0.02; done
+}
+
+stint key init > /dev/null 2>&1 || fail 'there are no keys'
+stint key new app --push mail > "$home/app.key" 2> /dev/null || fail 'there is no key'
+start_cluster
+ask -q push mail kept > /dev/null || fail 'a task was not pushed'
+
+#  240 MB pass through the cluster, at no more than 20 MB/s
+slow=$((leader % 3 + 1))
+head -c 2000000 /dev/zero > "$home/image"
+begin throttle throttle "${brokers[slow]}"
+throttle=$last
+for ((count = 0; count < 120; count++)); do
+    task=$(ask -q push images < "$home/image") || fail 'an image was not pushed'
+    { ask -q cancel "$task" && ask -q drop "$task"; } > /dev/null || fail 'an image stays'
+    sleep 0.1
+done
+size=$(du -smc "$home"/store.? | sed '$d' | sort -n | tail -n 1 | cut -f 1)
+[ "$size" -le 128 ] || fail "without data, a store has $size MiB"
+murder "$throttle"
+kill -CONT "${brokers[slow]}"
+await 'the slow standby catches up' is_replicated
+hand_over "$slow"
+must 0 kept stint ls mail
+
+#  The socket of the leader disappears
+await 'each broker could take over' is_whole
+hidden=$leader
+mv "$home/broker.$hidden" "$home/hidden"
+must 124 "only standbys answer; their leader .*broker.$hidden cannot be reached" \
+    stint --timeout 1s push mail lost
+await_text "^$link.$hidden  *leader" --timeout 1s cluster
+must 77 'may not manage the cluster' stint -k "$home/app.key" --timeout 2s cluster handover
+operate 0 ' leads$' handover
+ask -q push mail found > /dev/null || fail 'the new leader takes no task'
+echo "a slow standby fills no disk, and a hidden leader is replaced; $SECONDS s"
