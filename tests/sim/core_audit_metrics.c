@@ -100,15 +100,17 @@ const char *
 core_audit_reasons (const core_t *core)
 {
     const task_t *tasks = core->tasks.tasks.pool;
-    uint32_t dead = 0, failed = 0, retrying = 0;
+    uint32_t dead = 0, old = 0, failed = 0, retrying = 0;
     for (uint32_t slot = 1; slot <= core->tasks.tasks.used; slot++) {
         bool is_dead = tasks [slot].id && tasks [slot].state == STINT_DEAD;
         AUDIT (is_dead == (core->reasons.tasks [slot].reason > 0));
         PASS (s_audit_failed (core, slot));
+        AUDIT (core->reasons.tasks [slot].waits == (is_dead && tasks [slot].old));
         dead += is_dead;
+        old += is_dead && tasks [slot].old;
         failed += retrying_has_failed (core, slot);
         retrying += retrying_waits (core, slot);
     }
-    PASS (s_audit_table (core, &core->reasons, dead, 0));
+    PASS (s_audit_table (core, &core->reasons, dead, old));
     return s_audit_table (core, &core->retrying, failed, retrying);
 }

@@ -3,6 +3,7 @@
 
 #include "tests/sim/sim_fill.h"
 
+#include "tests/sim/sim_aged.h"
 #include "tests/sim/sim_truth.h"
 
 #include "broker/core/policy/disk_reserve.h"
@@ -57,10 +58,9 @@ s_note_room (sim_t *sim, uint64_t size)
 //  ---------------------------------------------------------------------------------
 //  Messages
 
-static void
-s_send (sim_t *sim, uint32_t session)
+void
+sim_fill_send (sim_t *sim, uint32_t session, stint_bytes_t frame)
 {
-    stint_bytes_t frame = stint_writer_bytes (&s_out);
     stint_message_t message;
     sim_audit (sim, stint_wire_decode (&message, &frame, 1) == STINT_WIRE_OK, "L9",
                "a message is malformed");
@@ -68,6 +68,12 @@ s_send (sim_t *sim, uint32_t session)
         s_note_room (sim, frame.size);
     core_receive (sim->broker.core, sim->broker.now, session, &message,
                   &sim->broker.effects);
+}
+
+static void
+s_send (sim_t *sim, uint32_t session)
+{
+    sim_fill_send (sim, session, stint_writer_bytes (&s_out));
 }
 
 static void
@@ -203,10 +209,9 @@ s_hear (s_fill_t *self, const reply_t *reply)
 //  ---------------------------------------------------------------------------------
 //  The broker
 
-static void
-s_start (s_fill_t *self, uint64_t store_max)
+state_limits_t
+sim_fill_limits (const sim_t *sim, uint64_t store_max)
 {
-    sim_t *sim = self->sim;
     state_limits_t limits = sim->plan.limits;
     limits.tasks = 4096;
     limits.sessions = 16;
@@ -220,6 +225,14 @@ s_start (s_fill_t *self, uint64_t store_max)
                                           .max_bytes = 1 << 26,
                                           .max_attempts = 1,
                                           .keep_results = 1 << 30};
+    return limits;
+}
+
+static void
+s_start (s_fill_t *self, uint64_t store_max)
+{
+    sim_t *sim = self->sim;
+    state_limits_t limits = sim_fill_limits (sim, store_max);
     sim->broker.now = 1000000;
     sim->broker.core = core_new (&limits, sim->plan.seed);
     sim->broker.journal = core_journal (sim->broker.core);
@@ -228,10 +241,8 @@ s_start (s_fill_t *self, uint64_t store_max)
     self->client = core_open (sim->broker.core, sim->broker.now, NULL);
 }
 
-//  Compacts the journal, and stores its blocks if they fit.
-
-static void
-s_store (sim_t *sim)
+void
+sim_fill_store (sim_t *sim)
 {
     journal_t *journal = sim->broker.journal;
     uint64_t number;
@@ -275,7 +286,7 @@ s_settle (s_fill_t *self)
         busy |= core_run (sim->broker.core, sim->broker.now, effects);
         for (size_t index = 0; index < effects->count; index++)
             s_hear (self, &effects->replies [index]);
-        s_store (sim);
+        sim_fill_store (sim);
         busy |= effects->count > 0 || sim->disk.appended + sim->disk.trimmed > blocks;
         effects->count = 0;
         quiet = busy ? 0 : quiet + 1;
@@ -393,7 +404,9 @@ s_fill_aged (sim_t *sim)
 void
 sim_fill_live (sim_t *sim)
 {
-    if (sim->plan.seed % STANDBY_SEEDS == STANDBY_REST)
+    if (sim->plan.seed % SIM_AGED_SEEDS == SIM_AGED_REST)
+        sim_aged_live (sim);
+    else if (sim->plan.seed % STANDBY_SEEDS == STANDBY_REST)
         s_fill_standby (sim);
     else if (sim->plan.seed % STANDBY_SEEDS == AGED_REST)
         s_fill_aged (sim);

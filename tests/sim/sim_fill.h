@@ -22,4 +22,13 @@
 
 void sim_fill_live (sim_t *sim);
 
+//  Returns roomy limits for a world with few peers, which need no heartbeats.
+state_limits_t sim_fill_limits (const sim_t *sim, uint64_t store_max);
+
+//  Passes a message of one frame to the core.
+void sim_fill_send (sim_t *sim, uint32_t session, stint_bytes_t frame);
+
+//  Compacts the journal, and stores its blocks if they fit.
+void sim_fill_store (sim_t *sim);
+
 #endif
