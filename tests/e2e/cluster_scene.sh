@@ -102,6 +102,12 @@ kill_members ()
     done
 }
 
+#  Lets a process run for 20 ms in each second: throttle PID
+throttle ()
+{
+    while kill -STOP "$1" && sleep 1 && kill -CONT "$1"; do sleep 0.02; done
+}
+
 #  Shuts brokers down, one after another: stop_members NUMBER...
 stop_members ()
 {

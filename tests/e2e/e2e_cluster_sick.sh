@@ -12,12 +12,6 @@ cd "$(dirname "$0")/../.." || exit
 STINT_BROKER=$(places broker 1 2 3)
 export STINT_KEYS=$home/keys STINT_GROUP_DEFAULTS_RECORDS=no
 
-#  Lets a process run for 20 ms in each second: throttle PID
-throttle ()
-{
-    while kill -STOP "$1" && sleep 1 && kill -CONT "$1"; do sleep 0.02; done
-}
-
 stint key init > /dev/null 2>&1 || fail 'there are no keys'
 stint key new app --push mail > "$home/app.key" 2> /dev/null || fail 'there is no key'
 start_cluster
