@@ -49,6 +49,7 @@
 #define ITEMS_MAX 512     //  Approximate limit of tasks and results received in one turn
 #define ITEM_BYTES 16384  //  Bytes of requested results that count as one item
 #define RUNS_MAX 32       //  Most calls of core_run in one turn
+#define RUNS_US 1000      //  Time after which no further call begins
 #define LATE_MS 500       //  After such a delay the store is asked first whether it changed
 #define OUTBOX_MAX ((uint64_t) 256 << 20)  //  Unsent bytes at which reading pauses
 #define SHARED_MAX ((uint64_t) 1 << 30)    //  Most memory that is shared with all peers
@@ -88,6 +89,7 @@ struct broker {
     host_memory_t memory;          //  Measures the process for the memory budget
     uint64_t outbox_max;           //  Unsent bytes at which reading pauses
     bool trims;                    //  Unused memory is being returned
+    bool has_work;                 //  The core has not done all that is due
     headroom_t headroom;           //  Checks of the disk's free space
     missing_t missing;             //  Checks that the journal still has its path
     commits_t commits;             //  Measures commits of the store
@@ -425,13 +427,21 @@ s_receive (broker_t *self)
     outbox_take (self->outbox, self->now, &self->effects);
 }
 
+//  Work that nobody waits for, such as evictions, goes on in the next turn.
+
 static void
 s_run_core (broker_t *self)
 {
-    bool more = true;
-    for (int runs = 0; more && runs < RUNS_MAX; runs++) {
-        more = core_run (self->core, self->now, &self->effects);
+    int64_t until_us = 0;
+    for (int runs = 0; runs < RUNS_MAX; runs++) {
+        self->has_work = core_run (self->core, self->now, &self->effects);
         outbox_take (self->outbox, self->now, &self->effects);
+        if (!self->has_work)
+            return;
+        int64_t now_us = stint_clock_us ();
+        until_us = runs == 0 ? now_us + RUNS_US : until_us;
+        if (now_us >= until_us)
+            return;
     }
 }
 
@@ -584,7 +594,8 @@ s_wait (broker_t *self, struct pollfd *items)
         deadline = self->headroom.try_at;
     int64_t now = stint_clock_now (&self->clock);
     bool reads = outbox_waiting (self->outbox) < self->outbox_max;
-    bool more = (reads && peers_have_more (self->peers, self->door.router))
+    bool more = self->has_work
+                || (reads && peers_have_more (self->peers, self->door.router))
                 || (items [AUTH].revents && listen_all_is_asked (&self->door));
     int64_t wait = deadline <= now || more      ? 0
                    : self->rides || self->trims ? 1

@@ -106,6 +106,7 @@ details_evict (core_t *core, int64_t now)
         uint32_t slot = victim_choose (core, now, RANKING_DETAILS, s_find);
         if (!slot)
             return false;
+        core->tasks.guess = slot;
         s_evict (core, row_task (core, slot), budget == 0);
         count += budget == 0 ? RUN_TASKS / 16 : 0;
     }

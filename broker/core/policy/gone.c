@@ -57,6 +57,7 @@ gone_delete (core_t *core, int64_t now, uint32_t slot, gone_t cause)
     if (task->batch)
         s_count (&row_batch (core, task->batch)->gone, cause);
     gone_ring_put (&core->gone, core->next_id, task->id, cause);
+    core->tasks.guess = slot;
     apply_now (core, &RECORD (DROPPED, .id = task->id).head);
 }
 

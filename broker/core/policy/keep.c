@@ -27,6 +27,8 @@ keep_records (core_t *core, uint64_t number)
 //  ---------------------------------------------------------------------------------
 //  Tasks
 
+#define AHEAD 16  //  Records of a block that are read before they are copied
+
 typedef struct {
     core_t *core;          //  The core
     uint64_t number;       //  Number of the block to be trimmed
@@ -218,34 +220,43 @@ s_keep_reserved (const s_keeper_t *self, record_t *record, uint64_t group,
         apply_now (self->core, record);
 }
 
-//  Copies what is live of a record.
+//  Returns the task whose payload or result a record may have, or the first of them; or 0.
 
-static void
-s_keep (s_keeper_t *self, record_any_t *record)
+static uint64_t
+s_task_of (const record_any_t *record)
 {
     switch ((int) record->head.kind) {
         case RECORD_PUSHED:
-            for (uint64_t index = 0; index < record->pushed.item_count; index++)
-                s_keep_task (self, record->pushed.id + index);
-            break;
+            return record->pushed.id;
         case RECORD_DONE:
-            s_keep_task (self, record->done.id);
-            break;
+            return record->done.id;
         case RECORD_FAILED:
-            s_keep_task (self, record->failed.id);
-            break;
+            return record->failed.id;
         case RECORD_CANCELLED:
-            s_keep_task (self, record->cancelled.id);
-            break;
+            return record->cancelled.id;
         case RECORD_KEPT_TASK:
-            s_keep_task (self, record->kept_task.id);
-            break;
+            return record->kept_task.id;
         case RECORD_TIMETABLE_RUN:
-            s_keep_task (self, record->timetable_run.id);
-            break;
+            return record->timetable_run.id;
         case RECORD_BODY:
         case RECORD_BODY_META:
-            s_keep_task (self, record->body.id);
+            return record->body.id;
+        default:
+            return 0;
+    }
+}
+
+//  Copies what is live of a record. `slot` is that of its first task, or 0.
+
+static void
+s_keep (s_keeper_t *self, record_any_t *record, uint32_t slot)
+{
+    if (slot)
+        s_keep_task (self, s_task_of (record));
+    switch ((int) record->head.kind) {
+        case RECORD_PUSHED:
+            for (uint64_t index = 1; index < record->pushed.item_count; index++)
+                s_keep_task (self, record->pushed.id + index);
             break;
         case RECORD_STEP:
             s_keep_step (self, &record->step);
@@ -272,7 +283,18 @@ keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *f
     s_keeper_t self = {core, number, block, fetch, argument, {NULL, 0, 0}};
     stint_reader_t reader = stint_reader_of (
         (stint_bytes_t){block.data + JOURNAL_HEADER, block.size - JOURNAL_HEADER});
-    for (record_any_t record; record_read (&record, &reader) == 1;)
-        s_keep (&self, &record);
+    record_any_t records [AHEAD];
+    for (size_t count = AHEAD; count == AHEAD;) {
+        uint32_t slots [AHEAD];
+        for (count = 0; count < AHEAD && record_read (&records [count], &reader) == 1;)
+            count++;
+        //  Lookups that follow each other wait for the memory together
+        for (size_t index = 0; index < count; index++)
+            slots [index] = tasks_find (&core->tasks, s_task_of (&records [index]));
+        for (size_t index = 0; index < count; index++) {
+            core->tasks.guess = slots [index];
+            s_keep (&self, &records [index], slots [index]);
+        }
+    }
     stint_writer_clear (&self.spare);
 }
