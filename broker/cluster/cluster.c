@@ -20,10 +20,11 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#define MESSAGES_MAX 256      //  Taken from other brokers in one turn
-#define APPLY_MS 1            //  Longest time that a follower applies blocks in one go
-#define BEHIND_MAX 100        //  Blocks that a new leader applies in a moment
-#define TRIM_MS 1000          //  Between two trims, each of which syncs the hard state
+#define MESSAGES_MAX 256  //  Taken from other brokers in one turn
+#define APPLY_MS 1        //  Longest time that a follower applies blocks in one go
+#define BEHIND_MAX 100    //  Blocks that a new leader applies in a moment
+#define TRIM_MS 1000      //  Between two trims, each of which syncs the hard state
+#define TRIM_SHARE 32  //  Part of store/size_max that is written between two trims, at most
 #define LAG_SLACK (8u << 20)  //  Bytes that a leader keeps for lagging members in any case
 #define BINDS_MAX 20          //  Attempts to bind an address that was free
 #define BIND_AGAIN_MS 20      //  Time between two of them
@@ -240,7 +241,7 @@ s_keeps_too_much (const cluster_t *self)
 }
 
 //  Returns the block up to which a trim waits for no member. A member that only lacks the
-//  blocks that were freed since the last trim is not slow, however many these are.
+//  blocks that were freed in the last second is not slow, however many these are.
 
 static uint64_t
 s_must_trim (const cluster_t *self, int64_t now)
@@ -256,12 +257,14 @@ s_must_trim (const cluster_t *self, int64_t now)
 static void
 s_trim (cluster_t *self, int64_t now)
 {
-    if (now < self->trim_at || self->trim_to <= self->disk->trimmed
-        || self->room.stalled_ms)
+    bool is_due = now >= self->trim_at;
+    if ((!is_due && self->disk->appended < self->trim_after)
+        || self->trim_to <= self->disk->trimmed || self->room.stalled_ms)
         return;
-    self->trim_at = now + TRIM_MS;
     uint64_t must = s_must_trim (self, now);
-    self->trim_was = self->trim_to;
+    self->trim_after = self->disk->appended + self->options.store.size_max / TRIM_SHARE;
+    self->trim_at = is_due ? now + TRIM_MS : self->trim_at;
+    self->trim_was = is_due ? self->trim_to : self->trim_was;
     cluster_disk_trim (self->disk, replica_trim (self->replica, now, self->trim_to, must));
 }
 

@@ -114,6 +114,8 @@ cluster_disk_new (const store_options_t *options, uint64_t id, char *error,
 {
     cluster_disk_t *self = stint_make (1, sizeof *self);
     self->options = *options;
+    self->options.waits_at_limit =
+        true;  //  A standby cannot refuse the blocks of its leader
     self->engine = options->engine;
     self->fresh = id;
     self->lock = self->journal = -1;
@@ -288,6 +290,7 @@ cluster_disk_append (cluster_disk_t *self, uint64_t number, stint_bytes_t block)
     if (!s_find (self, number))
         cluster_disk_keep (self, number, block);
     self->last = number;
+    self->appended += block.size;
     self->engine->append (self->store, number, s_find (self, number)->data);
 }
 

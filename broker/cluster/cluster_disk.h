@@ -29,6 +29,7 @@ typedef struct {
     uint64_t first;               //  First block in memory
     uint64_t behind;              //  Behind the last block in memory
     uint64_t copied;              //  Bytes of the own copies in memory
+    uint64_t appended;            //  Bytes of all blocks that were appended
     uint64_t last;                //  Last block that was appended
     journal_header_t newest;      //  Cache of cluster_disk_newest
     uint64_t lent;                //  Last block that was lent

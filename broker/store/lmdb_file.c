@@ -324,6 +324,15 @@ s_leave_safest_mode (lmdb_file_t *self)
     return self->anchored || safest ? 0 : s_anchor (self);
 }
 
+//  A deletion needs free pages too, so a store that waits for trims must not fill its map.
+
+static bool
+s_blocks_deletions (const lmdb_file_t *self, uint64_t taken)
+{
+    uint64_t most = self->options.size_max;
+    return self->options.waits_at_limit && taken + most / 64 + 32 * self->page_size > most;
+}
+
 //  Tries one transaction. Returns 0, or an LMDB error; then nothing has changed.
 
 static int
@@ -340,6 +349,8 @@ s_try_commit (lmdb_file_t *self, writer_commit_t *commit)
     rc = s_fill_transaction (self, txn, &tried);
     if (rc == 0)
         rc = space_taken (txn, self->dbi, &taken);
+    if (rc == 0 && commit->count > 0 && s_blocks_deletions (self, taken))
+        rc = MDB_MAP_FULL;
     if (rc)
         mdb_txn_abort (txn);
     else
@@ -391,11 +402,13 @@ s_reclaim (lmdb_file_t *self, writer_commit_t *commit)
     return rc == 0 && self->pin && !lmdb_file_sync (self) ? -1 : rc;
 }
 
-//  Returns true when a commit has failed only because the disk is full.
+//  Returns true when a commit has failed only because the disk is full, or is treated so.
 
 static bool
 s_lacks_room (const lmdb_file_t *self, const writer_commit_t *commit, int error)
 {
+    if (error == MDB_MAP_FULL)
+        return self->options.waits_at_limit;
     uint64_t size = LMDB_SIZE_LEAST;
     for (size_t index = 0; index < commit->count; index++)
         size += commit->blocks [index].size + self->page_size;
@@ -452,7 +465,7 @@ lmdb_file_commit (void *file, writer_commit_t *commit)
         rc = s_leave_safest_mode (self);
     if (rc == 0)
         rc = s_try_commit (self, commit);
-    if (rc == MDB_MAP_FULL)
+    if (rc == MDB_MAP_FULL && !self->options.waits_at_limit)
         rc = s_fit_in_map (self, commit);
     else if (rc && s_lacks_room (self, commit, rc))
         rc = s_squeeze (self, commit);

@@ -40,6 +40,7 @@ typedef struct {
     struct cluster *cluster;    //  Of cluster_engine
     uint64_t seed;              //  Random seed, which no client can guess
     bool accepts_loss;          //  Open the store even if its last blocks are missing
+    bool waits_at_limit;        //  At size_max, blocks wait for a trim, as on a full disk
 } store_options_t;
 
 //  Receives one block of a replay. Returns false to end the replay.

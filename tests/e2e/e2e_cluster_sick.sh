@@ -1,5 +1,5 @@
 #!/bin/bash
-#  Lets a cluster work with a slow standby, and with a leader that clients cannot reach.
+#  Lets a cluster work with a slow standby, a leader that clients cannot reach, and a full store.
 #  SPDX-License-Identifier: MPL-2.0
 #
 #  Tier: system
@@ -45,4 +45,14 @@ await_text "^$link.$hidden  *leader" --timeout 1s cluster
 must 77 'may not manage the cluster' stint -k "$home/app.key" --timeout 2s cluster handover
 operate 0 ' leads$' handover
 ask -q push mail found > /dev/null || fail 'the new leader takes no task'
+
+#  Results pass through a small store five times, as fast as they can
+kill_members 1 2 3
+rm -r "$home"/store.?
+STINT_STORE_SIZE_MAX=64M start_cluster
+start_worker copy --slots 4 --lines --coproc cat
+printf '%0300000d' 0 > "$home/line"
+seq 560 | xargs -P 4 -I % stint -q --timeout "${TEST_TIMEOUT}s" push copy -f "$home/line" > /dev/null ||
+    fail 'a full store refuses a push'
+await 'all members have survived' is_replicated
 echo "a slow standby fills no disk, and a hidden leader is replaced; $SECONDS s"

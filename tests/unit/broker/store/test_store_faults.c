@@ -10,6 +10,7 @@
 #include <assert.h>
 #include <criterion/criterion.h>
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -93,6 +94,29 @@ Test (store_faults, a_store_at_its_limit_stops_and_opens_with_a_higher_one)
     cr_assert_gt (durable, 10);
     self->options.size_max = 4 << 20;
     s_check_after_failure (self, durable);
+    store_fixture_destroy (&self);
+}
+
+Test (store_faults, a_member_at_its_limit_waits_for_a_trim)
+{
+    store_fixture_t *self = store_fixture_new (&store_lmdb);
+    self->options.size_max = 1 << 20;
+    self->options.waits_at_limit = true;
+    store_fixture_open (self);
+    for (size_t bytes = 0; bytes < 3 * self->options.size_max;) {
+        store_fixture_append (self);
+        bytes += store_fixture_block_size (self, self->last);
+    }
+    while (s_durable (self) < self->last) {
+        poll (NULL, 0, 5);
+        cr_assert_null (self->engine->failed (self->store));
+        if (self->engine->room (self->store, 0) == 0
+            && s_durable (self) > self->trimmed + 1)
+            store_fixture_trim (self, s_durable (self) - 1);
+    }
+    cr_assert_gt (self->trimmed, 0);
+    store_fixture_close (self);
+    s_check_after_failure (self, self->last);
     store_fixture_destroy (&self);
 }
 
