@@ -30,6 +30,11 @@ shows 'results of "busy" are evicted after .* instead of 7d: raise its max_tasks
 [ "$code" = 0 ] || fail "this alert makes stint alerts end with $code"
 shows 'busy.*max_tasks' status
 
+#  A named map that can never fit says so
+ask -q group set sweep max_tasks=100
+begin large bash -c 'seq 150 | exec stint --timeout 1s map sweep --detach --batch large'
+await 'the map names the cause' grep -q 'waiting for room.*results of this batch' "$home/large.log"
+
 #  After keep_results, a dead task only waits for a person
 ask -q group set nightly max_attempts=1 keep_results=1s keep_dead=1h
 dead=$(ask -q push nightly report)

@@ -121,6 +121,22 @@ s_count_reserving (const s_push_t *push)
     return count;
 }
 
+#define BATCH_FILLS(limit)                                                                 \
+    "the results of this batch stay until it is complete, and fill " limit                 \
+    ": raise that, or split the batch"
+
+//  Returns true if no worker can make room for a push, because most of the `held` tasks are
+//  results that its own batch keeps.
+
+static bool
+s_batch_fills (const s_push_t *push, uint32_t held)
+{
+    const batch_t *batch =
+        row_batch (push->core, batches_find (&push->core->batches, push->message->batch));
+    return (batch->flags & BATCH_KEEPS)
+           && batch->outcomes.count + batch->passed.count > held / 2;
+}
+
 //  Returns the refusal of a push for which room_for_tasks has found no room.
 
 static refusal_t
@@ -131,12 +147,17 @@ s_refusal_for_room (const s_push_t *push, uint64_t bytes)
         room_note_full (core, push->now, push->group, push->message->list_count, bytes);
     if (strcmp (limit, stint_full_row (STINT_FULL_MEMORY)->setting) == 0)
         return refusal_of_table (STINT_FULL_MEMORY);
-    if (strcmp (limit, "limits/tasks") == 0)
+    bool is_own = strcmp (limit, "limits/tasks") != 0;
+    if (!is_own && !s_batch_fills (push, core->tasks.tasks.count))
         return refusal_of_table (STINT_FULL_TASKS);
+    if (!is_own)
+        return (refusal_t){STINT_ERROR_FULL_TASKS, BATCH_FILLS ("limits/tasks")};
     refusal_t full =
         strcmp (limit, "max_tasks") == 0
             ? REFUSAL (MAX_TASKS, "the group holds as many tasks as its max_tasks allows")
             : REFUSAL (MAX_BYTES, "the group holds as many bytes as its max_bytes allows");
+    if (s_batch_fills (push, group_held (row_group (core, push->group))))
+        full.text = BATCH_FILLS ("max_tasks or max_bytes of its group");
     if (undecided_next (core, push->group, 0))
         full.text = "the group is at its max_tasks or max_bytes, and keeps tasks with an "
                     "undecided at-most-once step: retry or drop them";

@@ -43,6 +43,12 @@ after_key (uint64_t number, bool batch)
     return number << 1 | (uint64_t) batch;
 }
 
+static inline bool
+after_is_batch (uint64_t key)
+{
+    return key & 1;
+}
+
 //  Returns true for the names `after`, `after_batches` and `when` in a map of terms. The
 //  functions in terms.h skip these names.
 bool after_is_name (stint_bytes_t name);

@@ -6,6 +6,9 @@
 #include "broker/core/apply/apply.h"
 #include "broker/core/policy/gone.h"
 #include "broker/core/policy/needed.h"
+#include "broker/core/policy/undecided.h"
+#include "broker/core/policy/unique_key.h"
+#include "broker/core/steps/policy.h"
 
 #define LOOKS_MAX 4096  //  Most ended tasks of a list checked in one call
 #define DROPS_MAX 256   //  Most tasks of a list deleted in one call
@@ -20,15 +23,15 @@ typedef struct {
     int64_t next;   //  Earliest time at which that group may have more to delete
 } s_sweep_t;
 
-//  Makes a dead task old if keep_results is over and keep_dead is not, and if nothing needs
-//  the task. Returns true if it has.
+//  Makes a dead task old if keep_results is over and keep_dead is not, unless it is part
+//  of unfinished work. Returns true if it has.
 
 static bool
 s_age (core_t *core, int64_t now, uint32_t slot)
 {
     const task_t *task = row_task (core, slot);
     if (core_kept_until (core, task) <= now || !core_is_due (core, now, task)
-        || needed_task (core, now, task))
+        || undecided_is (core, task) || children_parent (core, task->batch))
         return false;
     ends_age (&row_group (core, task->group)->ends, core->tasks.tasks.pool, slot);
     if (task->batch)
@@ -36,6 +39,22 @@ s_age (core_t *core, int64_t now, uint32_t slot)
     if (core->reasons.tasks [slot].reason)
         reasons_set_waits (&core->reasons, slot, true);
     return true;
+}
+
+//  Returns true while a task outlasts keep_results for the retry of a dead task: the retry
+//  restores a task that was cancelled because of it, and must not undo a later change.
+
+static bool
+s_awaits_retry (const core_t *core, int64_t now, const task_t *task)
+{
+    if (task->state == STINT_DONE)
+        return task->kind && unique_key_outdates_dead (core, task)
+               && !groups_keep_alike (&core->groups, task->group);
+    uint32_t waiter = task->waits ? depends_find (&core->depends, task->id) : 0;
+    uint64_t cause = core->depends.waiters.pool [waiter].broken;
+    return task->state == STINT_CANCELLED && cause && !after_is_batch (cause)
+           && now < core_ended_at (core, task)
+                        + groups_retention (&core->groups, task->group, true);
 }
 
 static gone_t
@@ -58,7 +77,8 @@ s_visit (s_sweep_t *self, ends_t *ends, uint32_t slot)
         core_kept_until (core, task) <= self->now && core_is_due (core, self->now, task);
     bool is_surplus =
         task->state == STINT_DEAD && !task->batch && ends->single_dead > self->most;
-    if ((is_over || is_surplus) && !needed_task (core, self->now, task)) {
+    if ((is_over || is_surplus) && !needed_task (core, self->now, task)
+        && !s_awaits_retry (core, self->now, task)) {
         gone_delete (core, self->now, slot,
                      is_over ? s_expiry (core, task) : GONE_FOR_MAX_DEAD);
         return true;

@@ -269,6 +269,22 @@ s_other (const core_t *core, int64_t now, const task_t *task)
 }
 
 bool
+unique_key_outdates_dead (const core_t *core, const task_t *task)
+{
+    stint_bytes_t text = kinds_unique (&core->groups.kinds, task);
+    if (text.size == 0)
+        return false;
+    uint32_t slot = s_key (core, task->group, text)->others.head;
+    for (int looks = 0; slot && looks < LOOKS_MAX; looks++) {
+        const task_t *other = row_task (core, slot);
+        if (other->state == STINT_DEAD && other->id < task->id)
+            return s_later (core, task, text) == 0;
+        slot = core->groups.kinds.uniques.tasks [slot].node.next;
+    }
+    return false;
+}
+
+bool
 unique_key_may_retry (const core_t *core, int64_t now, const task_t *task)
 {
     stint_bytes_t text = kinds_unique (&core->groups.kinds, task);

@@ -78,4 +78,8 @@ uint64_t unique_key_task (const core_t *core, const right_t *asker, uint32_t gro
 uint64_t unique_key_holder (const core_t *core, int64_t now, uint32_t group,
                             stint_bytes_t text);
 
+//  Returns true if a done task is the last one of its unique key, and an earlier one is
+//  dead.
+bool unique_key_outdates_dead (const core_t *core, const task_t *task);
+
 #endif

@@ -322,9 +322,12 @@ command_fail_no_task (const command_call_t *call, uint64_t id)
     static const char known [] = "no such task: ";
     const char *why = strstr (stint_client_error (call->client), known);
     command_note_cause (call);
-    if (why)
-        return command_fail (COMMAND_INPUT, NULL, "there is no task %" PRIu64 ": %s", id,
-                             why + strlen (known));
+    if (why) {
+        why += strlen (known);
+        const char *code = strstr (why, " (unknown)");
+        return command_fail (COMMAND_INPUT, NULL, "there is no task %" PRIu64 ": %.*s", id,
+                             (int) (code ? (size_t) (code - why) : strlen (why)), why);
+    }
     return command_fail (
         COMMAND_INPUT,
         call->key_file ? "a key with the scope \"own\" sees only tasks that it has pushed"

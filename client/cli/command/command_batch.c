@@ -146,6 +146,8 @@ s_print (const command_call_t *call, stint_bytes_t batch)
     s_print_count (call, "running", running);
     for (size_t at = 0; at < sizeof ends / sizeof ends [0]; at++)
         s_print_count (call, ends [at], answer_number (batch, ends [at]));
+    s_print_count (call, FIELD_EXPIRED, answer_number (batch, FIELD_EXPIRED));
+    s_print_count (call, FIELD_EVICTED, answer_number (batch, FIELD_EVICTED));
     if (answer_number (batch, FIELD_MAX_FAILURES) != TASK_VIEW_UNLIMITED)
         printf ("limit     %" PRIu64 " dead tasks; one more cancels the rest\n",
                 answer_number (batch, FIELD_MAX_FAILURES));

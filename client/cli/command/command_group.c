@@ -261,7 +261,7 @@ static void
 s_add_group (table_t *table, const command_call_t *call, stint_bytes_t group)
 {
     char text [STINT_UNITS_SIZE + 16];
-    uint64_t held = 0;
+    uint64_t held = answer_number (group, FIELD_OLD_DEAD);
     for (int state = STINT_DELAYED; state <= STINT_BLOCKED; state++)
         held += answer_number (group, stint_state_name ((stint_state_t) state));
     table_add (table, answer_text (group, FIELD_GROUP, text, sizeof text));

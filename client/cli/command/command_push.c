@@ -390,8 +390,8 @@ static const char s_wait_text [] =
     "    stint wait 17 18 --timeout 5m\n"
     "    stint wait --group commands\n\n"
     "--group also waits for delayed tasks, and for tasks that are pushed meanwhile.\n"
-    "It exits with 1 if the group then has dead tasks, of any age; cancelled ones\n"
-    "do not count.\n";
+    "It exits with 1 if the group then has dead tasks within its keep_results;\n"
+    "cancelled ones do not count.\n";
 
 const command_t command_wait = {
     .name = "wait",

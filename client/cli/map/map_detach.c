@@ -33,6 +33,7 @@ typedef struct {
     uint64_t place;                //  Its place
     bool begun;                    //  A task was pushed that the batch did not have
     bool taken;                    //  Another client pushes to the batch
+    bool full_said;                //  The user knows that the map waits for room
     bool aborted;                  //  The rest of the input was refused: see --max-failures
 } s_way_t;
 
@@ -82,6 +83,11 @@ s_try (s_way_t *self, s_step_fn *step, bool expected, stint_status_t *status)
         if (self->aborted)
             return map_batch_say_aborted (self->call, *self->batch);
         if (*status == STINT_ERR_FULL) {
+            if (!self->full_said)
+                command_notice (self->call, "waiting for room in group \"%s\": %s",
+                                self->call->words [0],
+                                stint_client_error (self->call->client));
+            self->full_said = true;
             full = full ? full : stint_clock_ms ();
             if (stint_clock_ms () - full > FULL_MS)
                 return command_pushed (self->call, self->call->words [0], *status);

@@ -342,4 +342,5 @@ class Session(Peer):
             return late + f"task {task.format_map(mine[0].fields)} has not ended"
         if mine[0].command == wire.LOCK and mine[0].fields.get("x") == 0:  # it waits in the queue
             return late + f"others hold the lock {mine[0].fields['n']}"
-        return late + "the broker has not answered, and may still do what it was asked"
+        standby = f"; {shown(self._about)}" if self._about else ""
+        return late + "the broker has not answered, and may still do what it was asked" + standby

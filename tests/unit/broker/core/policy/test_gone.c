@@ -18,6 +18,7 @@ static rig_t *s_rig;
 static uint32_t s_client;
 static uint32_t s_worker;
 static uint64_t s_pushed;
+static uint64_t s_termed;  //  Pushes with terms, which have a producer of their own
 
 static void
 s_connect (void)
@@ -124,6 +125,78 @@ Test (gone, an_old_dead_task_that_dies_again_counts_again)
                 0);
     cr_assert_eq (answer_number (s_group (), FIELD_DEAD), 1);
     cr_assert_eq (answer_number (s_group (), FIELD_OLD_DEAD), 0);
+}
+
+//  Pushes a task with packed terms. Returns its number.
+
+static uint64_t
+s_push_with (const char *terms)
+{
+    rig_begin (s_rig, STP_PUSH);
+    rig_number (s_rig, 'r', 1);
+    rig_text (s_rig, 'g', "bread");
+    rig_number (s_rig, 'p', 5);
+    rig_number (s_rig, 's', ++s_termed);
+    rig_list (s_rig);
+    rig_item (s_rig, STP_PUSH, &(stint_item_t){.terms = stint_bytes_of (terms)});
+    rig_send (s_rig, s_client);
+    rig_turn (s_rig);
+    return s_rig->core->next_id - 1;
+}
+
+static void
+s_finish (uint64_t id, uint32_t verdict)
+{
+    rig_result (s_rig, s_worker, id, rig_task (s_rig, id)->fence, verdict, "burnt", 0);
+}
+
+Test (gone, the_retry_of_an_old_dead_task_restores_its_chain)
+{
+    s_begin_with (WEEK_MS);
+    s_push_with ("");
+    s_push_with ("\x81\xa5"
+                 "after"
+                 "\x91\x01");
+    s_push_with ("\x81\xa5"
+                 "after"
+                 "\x91\x02");
+    s_finish (1, FAILS_FOR_GOOD);
+    s_skip (2 * HOUR_MS);
+    s_restart ();
+    s_skip (HOUR_MS);
+    cr_assert_eq (answer_number (s_group (), FIELD_OLD_DEAD), 1);
+    rig_ask (s_rig, s_client, STP_RETRY, "i", 1, 0, 0);
+    rig_turn (s_rig);
+    cr_assert (rig_task (s_rig, 3) && rig_task (s_rig, 3)->state == STINT_BLOCKED);
+    rig_ask (s_rig, s_client, STP_CANCEL, "i", 1, 0, 0);
+    rig_turn (s_rig);
+    s_skip (WEEK_MS);
+    for (int link = 0; link < 3; link++)
+        s_skip (CORE_SWEEP_MS);
+    cr_assert_eq (s_rig->core->tasks.tasks.count, 0);
+}
+
+Test (gone, an_old_dead_task_does_not_undo_a_later_change)
+{
+    const char *terms = "\x82\xa6"
+                        "unique"
+                        "\xa1"
+                        "k"
+                        "\xab"
+                        "unique_then"
+                        "\xa6"
+                        "follow";
+    s_begin_with (WEEK_MS);
+    s_finish (s_push_with (terms), FAILS_FOR_GOOD);
+    s_finish (s_push_with (terms), 0);
+    s_finish (s_push_with (terms), 0);
+    s_skip (2 * HOUR_MS);
+    rig_ask (s_rig, s_client, STP_RETRY, "i", 1, 0, 0);
+    cr_assert (rig_task (s_rig, 1)->state == STINT_DEAD && !rig_task (s_rig, 2));
+    s_skip (WEEK_MS);
+    for (int link = 0; link < 3; link++)
+        s_skip (CORE_SWEEP_MS);
+    cr_assert_eq (s_rig->core->tasks.tasks.count, 0);
 }
 
 Test (gone, a_keep_results_that_is_set_holds_for_dead_tasks_unless_keep_dead_is_set)
