@@ -8,6 +8,8 @@
 
 #include "common/containers/stint_memory.h"
 
+#include <stdbool.h>
+
 //  ROW (NAME, setting): the limits at which ended tasks are evicted.
 
 #define GONE_LIMITS(ROW)                                                                   \

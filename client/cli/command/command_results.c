@@ -130,12 +130,13 @@ s_fail_gone (stint_bytes_t batch, uint64_t count, uint64_t ended)
     s_add_cause (&causes, &left, fetched, " collected, as stint map does", "");
     s_add_cause (&causes, &left, left,
                  " deleted earlier (by a map, a drop, a limit or keep_results)", "");
-    return command_fail (COMMAND_INPUT,
-                         is_collected ? "results are kept for tasks that wait for the "
-                                        "batch, and with stint map --detach"
-                                      : "how long each group keeps results: stint status",
-                         "%" PRIu64 " of %" PRIu64 " results are gone: %s", ended - count,
-                         ended, is_collected ? "they were collected, as stint map does" : causes.text);
+    return command_fail (
+        COMMAND_INPUT,
+        is_collected ? "results are kept for tasks that wait for the "
+                       "batch, and with stint map --detach"
+                     : "how long each group keeps results: stint status",
+        "%" PRIu64 " of %" PRIu64 " results are gone: %s", ended - count, ended,
+        is_collected ? "they were collected, as stint map does" : causes.text);
 }
 
 //  Returns true if results are missing only because a map has already printed them, and its
