@@ -1,6 +1,8 @@
 #!/bin/bash
 #  Checks what users learn about ended tasks that expire or are evicted.
 #  SPDX-License-Identifier: MPL-2.0
+#
+#  Tier: system
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

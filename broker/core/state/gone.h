@@ -6,9 +6,10 @@
 #ifndef STATE_GONE_H
 #define STATE_GONE_H
 
-#include "common/containers/stint_memory.h"
+#include "common/containers/stint_reserve.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 
 //  ROW (NAME, setting): the limits at which ended tasks are evicted.
 
