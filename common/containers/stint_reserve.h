@@ -10,6 +10,7 @@
 #define STINT_RESERVE_H
 
 #include <stddef.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 

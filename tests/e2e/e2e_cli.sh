@@ -592,7 +592,7 @@ murder "$unserved"
 
 run 0 group set small max_tasks=2 backoff=5s max_bytes=1M keep_results=2h
 run 0 group list
-has out '^small +0 +2 +1M +[0-9]+ +5s +[0-9a-z]+ +2h +1 +3 +10000 +1s +1d +yes$'
+has out '^small +0 +2 +1M +[0-9]+ +5s +[0-9a-z]+ +2h +1 +3 +10000 +1s +1d +yes +2h$'
 run 0 push small a
 run 0 push small b
 second=$(cat "$home/out")
@@ -652,7 +652,7 @@ has out '\],"after":[0-9]+,"last":[0-9]+\}$'
 run 0 group set later max_running=1 weight=3
 run 0 group pause later
 run 0 group list
-has out '^later +0 .* 1 +3 +3 +10000 +1s +1d +yes +paused( by .*)?$'
+has out '^later +0 .* 1 +3 +3 +10000 +1s +1d +yes +7d +paused( by .*)?$'
 run 0 push later x
 held=$(cat "$home/out")
 start_worker later --slots 2 --exec cat
@@ -663,7 +663,7 @@ run_briefly 124 'has not ended yet' wait "$held"
 run 0 group resume later
 run 0 wait "$held"
 run 0 group list
-has out '^later .* 3 +3 +10000 +1s +1d +yes$'
+has out '^later .* 3 +3 +10000 +1s +1d +yes +7d$'
 
 # The author and the reason of a pause are stored, and survive a restart.
 STINT_USER=ann run 0 group pause later --reason 'moving disks'
