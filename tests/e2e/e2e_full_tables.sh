@@ -129,7 +129,7 @@ limit TASKS=1
 must push a x
 must cancel 1
 await 'the ended task is evicted' ticking ask -q --timeout 100ms push a x > /dev/null 2>&1
-says 'deleted early.*the memory budget' ask status || fail "$(cat "$home/said")"
+says 'results of a stay only .*: raise limits/tasks' ask status || fail "$(cat "$home/said")"
 
 limit GROUPS=1
 must push a x

@@ -48,10 +48,10 @@ class AsyncGroups(AwaitingPart):
     async def set(self, group: str, **values: Any) -> None:
         """Changes settings of a group, and creates it if necessary; 0 restores the default.
 
-        They are those of `stint group set`: backoff, backoff_max, burst, goal, keep_results,
-        key_burst, key_bytes, key_rate, key_running, key_tasks, late, max_attempts, max_bytes,
-        max_dead, max_kills, max_running, max_tasks, put_off_max, rate, records (True or False),
-        retry_budget, time_limit and weight.
+        They are those of `stint group set`: backoff, backoff_max, burst, goal, keep_dead,
+        keep_results, key_burst, key_bytes, key_rate, key_running, key_tasks, late, max_attempts,
+        max_bytes, max_dead, max_kills, max_running, max_tasks, put_off_max, rate, records (True or
+        False), retry_budget, time_limit and weight.
 
         >>> await client.group.set("upper", max_attempts=3, backoff="10s", key_bytes="10M")
         """

@@ -216,7 +216,8 @@ api_advice_of (const api_visit_t *self, const stint_answer_t *answer)
     if (answer->status == STINT_ERR_NOT_FOUND && self->wish.texts [API_FROM])
         return "the steps of a task: GET /api/steps/TASK";
     if (answer->status == STINT_ERR_NOT_FOUND && self->wish.task)
-        return "how long each group keeps its ended tasks: stint status";
+        return "an ended task goes after keep_results or keep_dead, or at a limit: see "
+               "stint status";
     if ((answer->status == STINT_ERR_FULL || answer->status == STINT_ERR_UNREACHABLE)
         && !*answer->hint)
         return "send the request again later";
