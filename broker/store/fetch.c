@@ -3,10 +3,12 @@
 
 #include "broker/store/fetch.h"
 
+#include "common/os/stint_clock.h"
 #include "common/os/stint_exit.h"
 #include "common/os/stint_log.h"
 
-#define MOVES_MAX 4  //  Most blocks copied forward in one turn
+#define MOVES_MAX 4    //  Most blocks copied forward in one turn
+#define MOVES_US 2000  //  Time after which no further one is begun
 
 stint_bytes_t
 store_fetch (const store_engine_t *engine, store_t *store, journal_t *journal,
@@ -47,6 +49,7 @@ store_make_room (const store_engine_t *engine, store_t *store, core_t *core, int
 {
     journal_t *journal = core_journal (core);
     store_source_t source = {engine, store, journal};
+    int64_t until_us = 0;
     for (int moves = 0; moves < MOVES_MAX; moves++) {
         uint64_t oldest = journal_oldest (journal);
         if (!oldest)
@@ -56,6 +59,10 @@ store_make_room (const store_engine_t *engine, store_t *store, core_t *core, int
             moves--;
             continue;
         }
+        int64_t now_us = stint_clock_us ();
+        until_us = moves == 0 ? now_us + MOVES_US : until_us;
+        if (now_us >= until_us)
+            break;
         journal_place_t all = {oldest, 0, (uint32_t) journal_size (journal, oldest)};
         stint_bytes_t block = store_fetch_from (all, &source);
         journal_memory_t *memory = journal_keep (journal, all);

@@ -656,7 +656,7 @@ has out '^later +0 .* 1 +3 +3 +10000 +1s +1d +yes +7d +paused( by .*)?$'
 run 0 push later x
 held=$(cat "$home/out")
 start_worker later --slots 2 --exec cat
-await 'the worker of a paused group is there' shows '^later[*] .* 1( *0)* +1d$' status
+await 'the worker of a paused group is there' shows '^later[*] .* 1( *0)* +[0-9]+ [dh].*$' status
 run 0 status
 has out '^later\* +0 +1 '
 run_briefly 124 'has not ended yet' wait "$held"

@@ -276,6 +276,18 @@ s_keep (s_keeper_t *self, record_any_t *record, uint32_t slot)
     }
 }
 
+//  Has the processor load what the copy of a task reads.
+
+static void
+s_expect (const core_t *core, uint32_t slot)
+{
+    const task_t *task = row_task (core, slot);
+    __builtin_prefetch ((const char *) (task + 1) - 1);
+    __builtin_prefetch ((const char *) task + 64);
+    __builtin_prefetch (row_task_record (core, task));
+    __builtin_prefetch (&core->retrying.tasks [slot]);
+}
+
 void
 keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *fetch,
             void *argument)
@@ -291,6 +303,8 @@ keep_tasks (core_t *core, uint64_t number, stint_bytes_t block, core_fetch_fn *f
         //  Lookups that follow each other wait for the memory together
         for (size_t index = 0; index < count; index++)
             slots [index] = tasks_find (&core->tasks, s_task_of (&records [index]));
+        for (size_t index = 0; index < count; index++)
+            s_expect (core, slots [index]);
         for (size_t index = 0; index < count; index++) {
             core->tasks.guess = slots [index];
             s_keep (&self, &records [index], slots [index]);

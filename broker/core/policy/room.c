@@ -208,15 +208,18 @@ room_for_bytes (core_t *core, uint64_t bytes)
 }
 
 //  Returns true if compaction alone leaves too little room. Above four fifths of the limit,
-//  the garbage that journal_squeeze tolerates could fill the rest. Beside a larger backlog,
-//  evicting each new result would free next to nothing, so ended tasks keep a small share.
+//  the garbage that journal_squeeze tolerates could fill the rest. Evictions then go on to
+//  two thirds, because each of them is followed by a pass over the journal. Beside a larger
+//  backlog, evicting each new result would free next to nothing, so ended tasks keep a
+//  small share.
 
 static bool
 s_has_many_bytes (const core_t *core)
 {
     uint64_t most = core->limits.store_max;
     uint64_t live = journal_totals (core->journal).live + core->store.refused;
-    return live > most / 5 * 4 && live > core->store.unfinished + most / STORE_SHARE;
+    uint64_t enough = core->store.evicts ? most / 3 * 2 : most / 5 * 4;
+    return live > enough && live > core->store.unfinished + most / STORE_SHARE;
 }
 
 bool
@@ -227,11 +230,12 @@ room_make_bytes (core_t *core, int64_t now)
     for (int evicted = 0; evicted < RUN_TASKS; evicted++) {
         if (!s_has_many_bytes (core)
             || !s_evict_for_broker (core, now, RANKING_BYTES, GONE_FOR_STORE)) {
-            core->store.is_tight = false;
+            core->store.is_tight = core->store.evicts = false;
             core->store.refused = 0;
             journal_squeeze (core->journal);
             return false;
         }
+        core->store.evicts = true;
     }
     return true;
 }

@@ -79,6 +79,7 @@ typedef struct {
     uint64_t unfinished;  //  Live bytes of the payloads of unfinished tasks
     uint64_t refused;     //  Bytes of the largest refused push that evictions can help
     bool is_tight;        //  A push has found little room, and room_make_bytes is not done
+    bool evicts;          //  It has begun to evict
 } store_use_t;
 
 //  The room for the details of ended tasks: see details.h. It is not durable.
