@@ -174,13 +174,15 @@ s_push (void *socket, uint64_t tasks)
             s_push_one (socket, ++sent);
         const stint_message_t *answer = s_receive (socket, 0);
         double now = bench_seconds (CLOCK_MONOTONIC);
-        if (!answer || now - accepted_at > BENCH_PATIENCE_MS / 1000.0)
+        stp_command_t command = answer ? answer->command : STP_HEARTBEAT;
+        int delay_ms = answer ? (int) answer->delay : 0;
+        if (now - accepted_at > BENCH_PATIENCE_MS / 1000.0)
             bench_fail ("push %llu is not accepted", (unsigned long long) accepted + 1);
-        answered += answer->command != STP_HEARTBEAT;
-        accepted += answer->command == STP_ACCEPTED;
-        accepted_at = answer->command == STP_ACCEPTED ? now : accepted_at;
-        if (answer->command == STP_FULL)
-            pause_ms = (int) answer->delay;
+        answered += command != STP_HEARTBEAT;
+        accepted += command == STP_ACCEPTED;
+        accepted_at = command == STP_ACCEPTED ? now : accepted_at;
+        if (command == STP_FULL)
+            pause_ms = delay_ms;
         if (pause_ms >= 0 && answered == sent) {
             poll (NULL, 0, pause_ms);
             sent = answered = accepted;
