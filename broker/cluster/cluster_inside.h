@@ -85,7 +85,7 @@ struct cluster {
     int64_t trim_at;            //  When blocks may be trimmed next
     uint64_t trim_to;           //  Blocks up to here are not needed any more
     uint64_t trim_after;        //  Appended bytes after which they may be trimmed earlier
-    uint64_t trim_was;          //  The same about a second ago
+    uint64_t trim_was;          //  The value of trim_to about a second ago
     uint64_t opened;            //  Opening of the disk whose notifications are watched
     uint64_t told_leader;       //  Leader that was logged last
     uint32_t told_members;      //  Members and voters that were logged last

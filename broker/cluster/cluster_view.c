@@ -322,8 +322,7 @@ cluster_standby_reason (cluster_t *self)
 {
     char *text = self->standby_reason;
     const size_t size = sizeof self->standby_reason;
-    uint64_t leader = replica_leader (self->replica);
-    if (leader && leader != self->disk->hard_state.id) {
+    if (s_follows (self)) {
         const char *trouble = s_follower_trouble (self);
         if (!trouble)
             return NULL;

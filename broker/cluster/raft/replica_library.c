@@ -12,8 +12,6 @@
 
 #include "broker/cluster/raft/replica_memory.h"
 
-#include <stdlib.h>
-
 #define TERM 7       //  The term that is written
 #define CANDIDATE 2  //  A member that asks for the vote
 #define RIVAL 3      //  The member that has it
@@ -25,17 +23,7 @@ s_start (struct raft *raft)
                                .list = {{.id = 1, .address = "a", .votes = true},
                                         {.id = CANDIDATE, .address = "b", .votes = true},
                                         {.id = RIVAL, .address = "c", .votes = true}}};
-    struct raft_snapshot_metadata metadata = {.index = INDEX (0), .term = 1};
-    metadata.configuration = replica_raft_members (&members);
-    metadata.configuration_index = INDEX (0);
-    struct raft_event event = {.type = RAFT_START};
-    event.start.term = 1;
-    event.start.metadata = &metadata;
-    event.start.start_index = INDEX (1);
-    struct raft_update update;
-    if (raft_init (raft, NULL, NULL, 1, "a") != 0 || raft_step (raft, &event, &update) != 0)
-        abort ();
-    replica_memory_free_event (replica_memory_probe (), &event);
+    replica_memory_start (raft, &members);
 }
 
 //  Returns true if the library gives its vote to CANDIDATE in TERM.

@@ -53,6 +53,21 @@ s_try (struct raft *raft, struct raft_event *event, const struct raft_configurat
     return memory;
 }
 
+replica_memory_t
+replica_memory_start (struct raft *raft, const members_t *members)
+{
+    if (raft_init (raft, NULL, NULL, 1, "a") != 0)
+        abort ();
+    struct raft_snapshot_metadata metadata = {.index = INDEX (0), .term = 1};
+    metadata.configuration = replica_raft_members (members);
+    metadata.configuration_index = INDEX (0);
+    struct raft_event event = {.type = RAFT_START};
+    event.start.term = 1;
+    event.start.metadata = &metadata;
+    event.start.start_index = INDEX (1);
+    return s_try (raft, &event, &raft->configuration);
+}
+
 //  Of the commits that have changed the ownership, the first concerns RAFT_START and the
 //  last RAFT_CONFIGURATION. So a library in which these two agree has all or none.
 
@@ -62,19 +77,10 @@ replica_memory_probe (void)
     const members_t other = {.count = 1,
                              .list = {{.id = 2, .address = "b", .votes = true}}};
     struct raft raft = {0};
-    if (raft_init (&raft, NULL, NULL, 1, "a") != 0)
-        abort ();
-    struct raft_snapshot_metadata metadata = {.index = INDEX (0), .term = 1};
-    metadata.configuration = replica_raft_members (&other);
-    metadata.configuration_index = INDEX (0);
-    struct raft_event event = {.type = RAFT_START};
-    event.start.term = 1;
-    event.start.metadata = &metadata;
-    event.start.start_index = INDEX (1);
-    replica_memory_t first = s_try (&raft, &event, &raft.configuration);
+    replica_memory_t first = replica_memory_start (&raft, &other);
 
     raft.configuration_uncommitted_index = INDEX (1);
-    event = (struct raft_event){.type = RAFT_CONFIGURATION};
+    struct raft_event event = {.type = RAFT_CONFIGURATION};
     event.configuration.index = INDEX (1);
     event.configuration.conf = replica_raft_members (&other);
     replica_memory_t last = s_try (&raft, &event, &raft.configuration_committed);

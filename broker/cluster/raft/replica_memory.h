@@ -17,6 +17,10 @@ typedef enum {
     REPLICA_MEMORY_MIXED    //  Between the two; the broker cannot use such a library
 } replica_memory_t;
 
+//  Starts an instance for a check of the library, as member 1 with an empty log in term 1.
+//  Returns how the library has treated the members.
+replica_memory_t replica_memory_start (struct raft *raft, const members_t *members);
+
 //  Returns how the loaded libraft behaves.
 replica_memory_t replica_memory_probe (void);
 
