@@ -11,13 +11,15 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 
 #  Each part is a target with its variables. CI=true makes a skipped test an error; the suites of
-#  other projects in test-platforms and proof skip some of their own tests.
+#  other projects in test-platforms and proof skip some of their own tests. A fix needs a new
+#  commit and so repeats all parts, which is why those that go beyond CI come early.
 PARTS=(
     'test CI=true'
-    'lint CI=true'
-    'test-'{source,mutants,system,sanitize}' CI=true'
     'test-'{clients,packages}' CI=true FULL=yes'
-    check dist test-fresh test-platforms proof
+    'lint CI=true'
+    check dist test-platforms test-fresh
+    'test-'{source,mutants,system,sanitize}' CI=true'
+    proof
 )
 
 #  A part that these variables have narrowed must not count as passed.
