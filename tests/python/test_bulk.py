@@ -292,7 +292,10 @@ class Scenarios:
 
     def test_the_last_drain_ends_the_wait_and_finishes_the_halves(self):
         good, bad = self.push("a", "raise")
-        until("the worker has them", lambda: bad.state() == "running")
+        until("the broker has sent them", lambda: bad.state() == "running")
+        #  The request for a log follows the tasks, so a worker that answers it has read them
+        logs = [*scene.STINT, "logs", str(bad.task)]
+        until("the worker has them", lambda: subprocess.run(logs).returncode == 0)
         self.assertEqual(self.end(self.worker), 0)
         self.assertEqual([good.state(), bad.state()], ["done", "dead"])
         self.assertEqual(self.calls(), [["a", "raise"], ["a"], ["raise"]])

@@ -12,7 +12,7 @@ from pathlib import Path
 from adapt import HERE, replace
 from twins import node_statements
 
-REASONS = "private name", "wording", "corrected result", "accepted input"
+REASONS = "private name", "wording", "corrected result", "accepted input", "race"
 ROW = re.compile(rf"([0-9a-f ]+) \| (\S+) \| (.+) \| (?:{'|'.join(REASONS)}): .+")
 
 
