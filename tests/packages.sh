@@ -311,6 +311,10 @@ if [ "$(id -u)" -ne 0 ]; then
     fi
 fi
 
+#  apt-get fails if another one is downloading, so a second run of this script waits for the first.
+exec 9< "$0"
+flock 9
+
 work=$(mktemp -d "${TMPDIR:-/tmp}/stint-packages-XXXXXX")
 trap '$root rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM

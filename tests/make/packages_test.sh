@@ -28,7 +28,7 @@ installs ()
 }
 
 mkdir "$machine"
-for tool in sh env awk sed grep head sort cat mkdir mktemp rm setsid touch chmod true; do
+for tool in sh env awk sed grep head sort cat mkdir mktemp rm setsid touch chmod true flock; do
     ln -s "$(type -P $tool)" "$machine/$tool"
 done
 mock id 'echo "$USER_ID"'
