@@ -27,13 +27,13 @@ checks ()
     : > ../ran
     says "$2" env "${@:3}" tests/make/release.sh || fail "no '$2' in: $(cat ../said)"
     [ "$code" -eq "$1" ] || fail "$2: exit code $code"
-    ran=$(xargs < ../ran)
+    ran=$(sort ../ran | xargs)
 }
 
 git init -q
 commit
 echo false | tee ../lint.sh > ../dist.sh
-checks 1 'FAILED: lint dist;' E2E=one SECONDS=5
+checks 1 'FAILED: dist lint;' E2E=one SECONDS=5
 all=$ran
 tiers=$(sed -n '/^TIERS_test-long :=/ { s/.*:=//; s/ / test-/gp; }' "$tree/Makefile")
 for target in test ${tiers:?} lint check dist test-fresh test-platforms proof; do
@@ -41,7 +41,7 @@ for target in test ${tiers:?} lint check dist test-fresh test-platforms proof; d
 done
 rm ../lint.sh
 checks 1 'FAILED: dist;'
-[ "$ran" = 'lint dist' ] || fail "after two failures, it runs: $ran"
+[ "$ran" = 'dist lint' ] || fail "after two failures, it runs: $ran"
 
 echo 'touch edited' > ../dist.sh
 checks 1 'the sources changed during make dist'
@@ -51,6 +51,10 @@ rm edited ../dist.sh
 checks 0 'release-check: ok'
 [ "$ran" = dist ] || fail "after a part with other sources, it runs: $ran"
 
+#  Each of these two parts ends only while the other one runs.
+mkfifo ../meeting
+echo "timeout $TEST_TIMEOUT cat ../meeting" > ../proof.sh
+echo "timeout $TEST_TIMEOUT tee ../meeting" > ../test-platforms.sh
 touch new
 commit
 checks 0 'release-check: ok'
