@@ -252,6 +252,7 @@ $(FUZZERS): $(B)/%: $(T)/fuzz/%.o $(B)/fuzzed.a
 $(B)/fuzz_wire $(B)/fuzz_journal: $(T)/fuzz/mutate_values.o
 $(B)/fuzz_session $(B)/fuzz_peer: $(T)/fuzz/mutate_steps.o
 $(B)/fuzz_session: $(T)/fuzz/draw_step.o $(T)/fuzz/draw_mark.o
+$(B)/fuzz_zap $(B)/fuzz_peer: $(T)/fuzz/restart_poll.o
 $(B)/fuzz_web: $(addprefix $(B)/client/web/,web_action.o web_want.o)
 $(B)/fuzz_web: LDLIBS += -ljansson
 $(B)/fuzz_api: $(call below,client/web/api client/shared/proxy) $(HTTP_DAEMON)
