@@ -4,7 +4,7 @@
 #
 #  usage: tests/make/release.sh       run by make release-check
 #
-#  After make test, two series of parts run at the same time, also after one has failed. Each part
+#  After make test, three series of parts run at the same time, also after one has failed. Each part
 #  writes its output to .build/release-check/COMMIT/PART.log, and leaves PART.passed beside it if
 #  it succeeds.
 
@@ -13,16 +13,17 @@ cd "$(dirname "$0")/../.." || exit
 
 #  Each part is a target with its variables. CI=true makes a skipped test an error; the suites of
 #  other projects in test-platforms and proof skip some of their own tests. A fix needs a new
-#  commit and so repeats all parts, which is why the longest of each series comes early.
-FIRST='test CI=true'
-
-#  The tiers share the logs of the test runner, and test-platforms uses the files of dist.
+#  commit and so repeats all parts, which is why those that go beyond CI come early.
+PROOF=(proof 'lint CI=true' check)
+PLATFORMS=(dist test-platforms)
 TIERS=(
-    dist test-platforms
+    test-fresh
     'test-'{clients,packages}' CI=true FULL=yes'
     'test-'{source,mutants,system,sanitize}' CI=true'
 )
-OTHERS=(proof 'lint CI=true' check test-fresh)
+
+#  This part also builds the programs that the series share.
+FIRST='test scenes CI=true'
 
 #  A part that these variables have narrowed must not count as passed.
 unset MAKEFLAGS MAKELEVEL CI MODE RAFT E2E ONLY PAGES MUTANT FUZZ SYSTEMS ARCHITECTURES
@@ -63,9 +64,11 @@ mkdir -p "$results"
 run_series "$FIRST"
 
 #  Unlike background jobs, the parts of a pipeline end with Ctrl-C.
-{ run_series "${TIERS[@]}" >&3 | run_series "${OTHERS[@]}"; } 3>&1
+{
+    run_series "${PROOF[@]}" >&3 | run_series "${PLATFORMS[@]}" >&3 | run_series "${TIERS[@]}"
+} 3>&1
 
-parts=("$FIRST" "${TIERS[@]}" "${OTHERS[@]}") failed=''
+parts=("$FIRST" "${PLATFORMS[@]}" "${PROOF[@]}" "${TIERS[@]}") failed=''
 for name in "${parts[@]%% *}"; do
     [ -e "$results/$name.passed" ] || failed+=" $name"
 done
