@@ -6,12 +6,19 @@
 
 import { AsyncResource } from "node:async_hooks";
 
+//  Without hasRef, Jest reports a resource as an open handle until it is garbage collected.
+class Resource extends AsyncResource {
+    hasRef() {
+        return false;
+    }
+}
+
 //  Calls a function in a copy of the caller's context, and returns what it returns.
-export const isolate = (work) => new AsyncResource("stint").runInAsyncScope(work);
+export const isolate = (work) => new Resource("stint").runInAsyncScope(work);
 
 //  The values that all storages have when it is created.
 export class Context {
-    #resource = new AsyncResource("stint");
+    #resource = new Resource("stint");
 
     //  Calls a function in a copy of this context, and returns what it returns.
     run(work) {

@@ -2,6 +2,7 @@
 //  SPDX-License-Identifier: MPL-2.0
 
 /* eslint-env jest */
+const { executionAsyncResource } = require("node:async_hooks");
 const { readFileSync, statSync } = require("node:fs");
 
 jest.useFakeTimers(); //  Before the package is loaded
@@ -75,6 +76,19 @@ test("the timers of a function in place are those of the test", async () => {
     const pushing = nap.push();
     await jest.advanceTimersByTimeAsync(1000);
     expect(await (await pushing).wait()).toBe("awake");
+});
+
+//  Jest reports open handles after the last test, and e2e_node.sh fails if there is one.
+test("the context of a set-up counts as closed before it is garbage collected", async () => {
+    const [stop, contexts] = [new AbortController(), new stint.App("contexts")];
+    const kept = (require("node:os")[Symbol("kept")] = []); //  Outlives the globals of the test
+    contexts.function("idle", () => {});
+    contexts.setup(() => {
+        kept.push(executionAsyncResource());
+        stop.abort();
+    });
+    await contexts.serve({ signal: stop.signal });
+    expect(kept).toHaveLength(1);
 });
 
 test("an app that is loaded after resetModules runs in place", async () => {
