@@ -26,9 +26,18 @@
 #define TRIM_MS 1000      //  Between two trims, each of which syncs the hard state
 #define TRIM_SHARE 32  //  Part of store/size_max that is written between two trims, at most
 #define LAG_SLACK (8u << 20)  //  Bytes that a leader keeps for lagging members in any case
+#define BUFFER_SHARE 32       //  Part of the memory budget for a buffer of blocks: 1/32
 #define BINDS_MAX 20          //  Attempts to bind an address that was free
 #define BIND_AGAIN_MS 20      //  Time between two of them
 #define LOOKUP_MS 500         //  Time between two lookups of the own name
+
+//  Returns how many bytes of blocks may wait to be applied, or to be sent to one member.
+
+static uint64_t
+s_buffer_max (const cluster_options_t *options)
+{
+    return options->limits.budget ? options->limits.budget / BUFFER_SHARE : UINT64_MAX;
+}
 
 //  ---------------------------------------------------------------------------------
 //  Beginning and end
@@ -133,6 +142,7 @@ cluster_new (const cluster_options_t *options, char *error, size_t error_size, i
         self->disk =
             cluster_disk_new (&options->store, id ? id : 1, error, error_size, code);
     if (well && self->disk && s_bind (self, options, error, error_size, code)) {
+        cluster_link_limit (self->link, s_buffer_max (options));
         cluster_watch (self->poll_fd, self->timer_fd);
         cluster_watch (self->poll_fd, cluster_link_fd (self->link));
         self->keys = cluster_keys_new (options->keys);
@@ -296,7 +306,8 @@ cluster_turn (cluster_t *self)
                                            "move the store of this broker away; it gets "
                                            "its blocks from the others"));
     if (!cluster_leads (self))
-        cluster_disk_return_applied (self->disk, self->applied);
+        cluster_disk_return_applied (self->disk, self->applied,
+                                     s_buffer_max (&self->options));
     cluster_look_for_room (self, now);
     cluster_await_successor (self, now);
     s_trim (self, now);

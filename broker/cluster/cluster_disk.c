@@ -17,8 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define COPIED_MAX                                                                         \
-    (32 << 20)           //  Bytes of blocks that wait in memory until they are applied
+#define COPIED_MAX (32 << 20)  //  Most bytes of stored blocks that stay in memory
 #define SETTLE_MS 10000  //  A disk that takes longer for its last blocks counts as failed
 
 //  ---------------------------------------------------------------------------------
@@ -269,11 +268,11 @@ cluster_disk_return (cluster_disk_t *self, uint64_t number)
 }
 
 void
-cluster_disk_return_applied (cluster_disk_t *self, uint64_t applied)
+cluster_disk_return_applied (cluster_disk_t *self, uint64_t applied, uint64_t most)
 {
     uint64_t stored = cluster_disk_stored (self);
     cluster_disk_return (self, applied < stored ? applied : stored);
-    if (self->copied > COPIED_MAX)
+    if (self->copied > COPIED_MAX || self->copied > most)
         cluster_disk_return (self, stored);
 }
 

@@ -93,8 +93,9 @@ void cluster_disk_take_back (cluster_disk_t *self);
 void cluster_disk_return (cluster_disk_t *self, uint64_t number);
 
 //  Frees the blocks in memory that are stored, and were applied, up to this one. When the
-//  others take too much memory, also frees them: they are read from the store again.
-void cluster_disk_return_applied (cluster_disk_t *self, uint64_t applied);
+//  others take too much memory, or more than `most` bytes, also frees them: they are read
+//  from the store again.
+void cluster_disk_return_applied (cluster_disk_t *self, uint64_t applied, uint64_t most);
 
 //  Waits until all appended blocks are stored.
 void cluster_disk_settle (cluster_disk_t *self);

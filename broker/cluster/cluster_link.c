@@ -198,6 +198,7 @@ struct cluster_link {
     stint_key_t key;               //  The key of all brokers
     uint8_t known [ZAP_KEY_SIZE];  //  Its public half
     uint64_t sent;                 //  Number of messages that were to be sent
+    size_t waiting_max;            //  Bytes that may wait for a broker
     s_peer_t peers [PEERS];        //  Other brokers
     s_message_t messages [AHEAD + 2];            //  Memory for received messages
     s_message_t *given;                          //  Message that the caller has
@@ -314,10 +315,18 @@ cluster_link_new (const char *address, const stint_key_t *key, char *error,
     if (why)
         return s_refuse (STINT_PROGRAM_LISTEN, address, why, error, error_size, code);
     cluster_link_t *self = s_new (key);
+    self->waiting_max = CLUSTER_LINK_WAITING_MAX;
     *code = s_bind (self, bound, error, error_size);
     if (*code)
         cluster_link_destroy (&self);
     return self;
+}
+
+void
+cluster_link_limit (cluster_link_t *self, uint64_t bytes)
+{
+    if (bytes < self->waiting_max)
+        self->waiting_max = bytes;
 }
 
 int
@@ -526,9 +535,9 @@ cluster_link_has_other_key (const cluster_link_t *self, const char *address)
 }
 
 static bool
-s_overflows (size_t waiting, size_t size)
+s_overflows (const cluster_link_t *self, size_t waiting, size_t size)
 {
-    return waiting > 0 && waiting + size > CLUSTER_LINK_WAITING_MAX;
+    return waiting > 0 && waiting + size > self->waiting_max;
 }
 
 bool
@@ -542,7 +551,7 @@ cluster_link_is_congested (cluster_link_t *self, const char *address)
         return false;
     size_t waiting = atomic_load (&line->waiting);
     if (line->socket && stint_socket_events (line->socket) & ZMQ_POLLOUT)
-        return s_overflows (waiting, line->refused);
+        return s_overflows (self, waiting, line->refused);
     if (waiting == 0)
         s_note_refused (self, peer, true);
     return true;
@@ -565,7 +574,7 @@ cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
     for (size_t index = 0; index < count; index++)
         size += frames [index].size;
     line->refused = size;
-    if (s_overflows (waiting, size))
+    if (s_overflows (self, waiting, size))
         return false;
     if (!s_start (line, bulk)) {
         //  Bulk messages that wait may be on their way over a slow network

@@ -25,6 +25,9 @@ typedef struct cluster_link cluster_link_t;
 cluster_link_t *cluster_link_new (const char *address, const stint_key_t *key, char *error,
                                   size_t error_size, int *code);
 
+//  Lowers the limit of bytes that may wait for a broker below CLUSTER_LINK_WAITING_MAX.
+void cluster_link_limit (cluster_link_t *self, uint64_t bytes);
+
 //  Closes all connections, and sets the caller's pointer to null. Messages that were not
 //  sent yet are dropped.
 void cluster_link_destroy (cluster_link_t **self_p);
@@ -34,7 +37,7 @@ void cluster_link_destroy (cluster_link_t **self_p);
 //  Never blocks. Returns false when the message was dropped, because that broker is not
 //  connected or too much is waiting for it. The first urgent messages to a broker wait
 //  until the connection is established. A single bulk message may be larger than
-//  CLUSTER_LINK_WAITING_MAX.
+//  that limit.
 bool cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
                         const stint_bytes_t *frames, size_t count);
 

@@ -5,7 +5,7 @@
 #    FULL     yes: larger floods
 #    LIMIT    memory of each broker, in MiB                   (40; with FULL 64)
 #    KINDS    what to flood with: see memory_flood.py         (all)
-#    ONLY     alone, cluster, data, burst or too_large        (all)
+#    ONLY     alone, cluster, data, burst, too_large or lag   (all; lag only with FULL)
 #
 #  Each broker has default settings and a cgroup of its own. Without the right to create
 #  cgroups, it has LIMIT as its budget instead, and its size is checked when it refuses.
@@ -24,6 +24,8 @@ broker_options=(--heartbeat 1s --liveness 100)
 limit=${LIMIT:-40} burst=250000 stored=200000
 [ "${FULL:-}" != yes ] || limit=${LIMIT:-64} burst=500000 stored=300000
 kinds=${KINDS:-plain unique order key delayed waiting steps remembered}
+parts="alone cluster data burst too_large"
+[ "${FULL:-}" != yes ] || parts+=" lag"
 cgroups=()
 
 #  Lets the next broker run with LIMIT MiB: confine NAME
@@ -107,15 +109,21 @@ flood_leader ()
     flood "$kind"
 }
 
+start_confined_members ()
+{
+    local index
+    for index in 1 2 3; do
+        confine $index
+        start_member $index
+    done
+}
+
 flood_cluster ()
 {
     local index
     local -x STINT_BROKER
     STINT_BROKER=$(places broker 1 2 3)
-    for index in 1 2 3; do
-        confine $index
-        start_member $index
-    done
+    start_confined_members
     for kind in $kinds; do
         await 'three brokers are a cluster' is_whole
         await "the cluster refuses $kind" flood_leader
@@ -132,6 +140,33 @@ flood_cluster ()
         await 'the killed broker is a member again' is_whole
         drain
     done
+    kill_members 1 2 3
+}
+
+#  Succeeds if a member last logged that it has enough memory: has_ample_memory NUMBER
+has_ample_memory ()
+{
+    [[ $(grep 'broker\.memory_' "$home/broker.$1.log" | tail -n 1) = *memory_ample* ]]
+}
+
+#  The deletion of a flood makes the leader rewrite its journal. A standby that was stopped
+#  meanwhile gets all these blocks at once, while its tables are still full. With less than 64 MiB
+#  there are too few blocks to endanger it.
+flood_lag ()
+{
+    local index kind=remembered
+    local -x STINT_BROKER
+    STINT_BROKER=$(places broker 1 2 3)
+    start_confined_members
+    await 'three brokers are a cluster' is_whole
+    await "the cluster refuses $kind" flood_leader
+    await 'all brokers have all blocks' is_replicated
+    index=$((leader == 3 ? 2 : 3))
+    kill -STOP "${brokers[index]}"
+    drain
+    kill -CONT "${brokers[index]}"
+    await 'the standby has all blocks' is_replicated
+    await 'the standby has applied them' has_ample_memory $index
     kill_members 1 2 3
 }
 
@@ -190,7 +225,7 @@ flood_too_large ()
     murder "$broker"
 }
 
-for part in ${ONLY:-alone cluster data burst too_large}; do
+for part in ${ONLY:-$parts}; do
     "flood_$part"
 done
 echo "no broker has outgrown $limit MiB; $SECONDS s"

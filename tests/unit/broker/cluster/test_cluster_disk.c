@@ -64,9 +64,9 @@ Test (cluster_disk, stored_blocks_stay_in_memory_until_they_are_applied)
     s_append (2, 5000);
     const uint8_t *first = cluster_disk_block (s_disk, 1).data;
     const uint8_t *second = cluster_disk_block (s_disk, 2).data;
-    cluster_disk_return_applied (s_disk, 0);
+    cluster_disk_return_applied (s_disk, 0, UINT64_MAX);
     cr_assert_eq (cluster_disk_block (s_disk, 1).data, first);
-    cluster_disk_return_applied (s_disk, 1);
+    cluster_disk_return_applied (s_disk, 1, UINT64_MAX);
     cr_assert_eq (cluster_disk_block (s_disk, 2).data, second);
     cr_assert_eq (cluster_disk_block (s_disk, 1).size, 5000, "it is read from the store");
 }
@@ -92,11 +92,23 @@ Test (cluster_disk, too_many_unapplied_blocks_are_read_from_the_store_instead)
     s_append (1, size);
     const uint8_t *copy = cluster_disk_block (s_disk, 1).data;
     for (uint64_t number = 2; number <= 40; number++) {
-        cluster_disk_return_applied (s_disk, 0);
+        cluster_disk_return_applied (s_disk, 0, UINT64_MAX);
         s_append (number, size);
     }
-    cluster_disk_return_applied (s_disk, 0);
+    cluster_disk_return_applied (s_disk, 0, UINT64_MAX);
     stint_bytes_t block = cluster_disk_block (s_disk, 1);
     cr_assert_neq (block.data, copy);
     cr_assert_eq (block.size, size);
+}
+
+Test (cluster_disk, unapplied_blocks_keep_to_the_limit_of_a_small_broker)
+{
+    const size_t size = 1 << 20;
+    for (uint64_t number = 1; number <= 8; number++) {
+        s_append (number, size);
+        cluster_disk_return_applied (s_disk, 0, 2 * size);
+        cr_assert_leq (s_disk->copied, 2 * size);
+        cr_assert (number > 2 || s_disk->copied == number * size, "the first ones stay");
+    }
+    cr_assert_eq (cluster_disk_block (s_disk, 1).size, size, "it is read from the store");
 }

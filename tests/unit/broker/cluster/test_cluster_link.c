@@ -438,6 +438,26 @@ Test (cluster_link, a_broker_that_does_not_read_costs_limited_memory_and_no_time
     free (bytes);
 }
 
+//  The receiver holds 64 messages. Without the lower limit, 256 more would wait.
+
+Test (cluster_link, a_lower_limit_lets_fewer_bytes_wait)
+{
+    static const uint8_t bytes [CLUSTER_LINK_WAITING_MAX / 256];
+    stint_bytes_t frame = {bytes, sizeof bytes};
+    size_t taken = 0;
+    s_open (0, NULL);
+    s_open (1, NULL);
+    s_connect (0, 1);
+    cluster_link_limit (s_links [0], 4 * sizeof bytes);
+    for (int refused = 0; refused < 1000;) {
+        bool sent = cluster_link_send (s_links [0], s_names [1], true, &frame, 1);
+        taken += sent;
+        refused = sent ? 0 : refused + 1;
+    }
+    cr_expect_geq (taken, 3);
+    cr_expect_lt (taken, 200);
+}
+
 Test (cluster_link, a_frame_may_be_larger_than_what_may_wait)
 {
     const size_t size = CLUSTER_LINK_WAITING_MAX + 12345;
