@@ -95,6 +95,29 @@ Test (explain_steps, a_wait_that_is_over_is_no_reason)
     cr_expect_eq (answer_number (answer_first (s_of_task ("steps"), "steps"), "over"), 1);
 }
 
+static void
+s_say (step_scene_ask_t ask)
+{
+    ask.use = 1;
+    ask.fence = s_it.fence;
+    step_scene_say (&s_it, ask);
+    step_scene_told (&s_it, STINT_DELAYED, NULL);
+}
+
+Test (explain_steps, the_other_waits_of_a_task_that_is_due_are_no_reason)
+{
+    s_say ((step_scene_ask_t){.what = "watch", "ask", NULL, "message", "go"});
+    s_say ((step_scene_ask_t){.what = "watch", "nap", "late", "delay", .number = 1000});
+    s_say ((step_scene_ask_t){.what = "suspend", "nap", "ask"});
+    step_scene_leave (&s_it);
+    cr_expect_eq (answer_count (s_of_task ("explain"), "gates"), 2);
+    s_it.rig->now += 1000;
+    cr_expect_eq (answer_count (s_of_task ("explain"), "gates"), 0);
+    cr_assert_eq (rig_task (s_it.rig, 1)->state, STINT_DELAYED, "the core has not run yet");
+    rig_turn (s_it.rig);
+    cr_expect_eq (rig_task (s_it.rig, 1)->state, STINT_RUNNING);
+}
+
 Test (explain_steps, many_waits_of_a_task_are_counted)
 {
     for (uint64_t at = 1; at <= 7; at++) {
