@@ -152,18 +152,34 @@ s_update_meta (lmdb_file_t *self, const writer_commit_t *commit)
     return commit->count == 0 || memcmp (&before, &self->meta, sizeof before) != 0;
 }
 
+//  Like s_delete_trimmed, and sets `freed` to the bytes of the pages that this frees.
+
 static int
-s_fill_transaction (lmdb_file_t *self, MDB_txn *txn, writer_commit_t *commit)
+s_free_trimmed (lmdb_file_t *self, MDB_txn *txn, writer_commit_t *commit, uint64_t *freed)
+{
+    uint64_t before = 0, after = 0;
+    int rc = space_taken (txn, self->dbi, &before);
+    if (rc == 0)
+        rc = s_delete_trimmed (self, txn, commit);
+    if (rc == 0)
+        rc = space_taken (txn, self->dbi, &after);
+    *freed = before > after ? before - after : 0;
+    return rc;
+}
+
+static int
+s_fill_transaction (lmdb_file_t *self, MDB_txn *txn, writer_commit_t *commit,
+                    uint64_t *freed)
 {
     uint64_t last = commit->number + commit->count - 1;
     commit->trim_to = commit->trim_to < last ? commit->trim_to : last;
     bool skips = commit->trim_to >= commit->number;
-    int rc = skips ? s_delete_trimmed (self, txn, commit) : 0;
+    int rc = skips ? s_free_trimmed (self, txn, commit, freed) : 0;
     if (rc == 0)
         rc = s_put_blocks (self, txn, commit);
     if (rc == 0 && s_update_meta (self, commit))
         rc = s_put_meta (self, txn);
-    return rc || skips ? rc : s_delete_trimmed (self, txn, commit);
+    return rc || skips ? rc : s_free_trimmed (self, txn, commit, freed);
 }
 
 //  Notes how many bytes the next commit cannot use. Pages freed by this commit can only be
@@ -325,6 +341,7 @@ s_leave_safest_mode (lmdb_file_t *self)
 }
 
 //  A deletion needs free pages too, so a store that waits for trims must not fill its map.
+//  `taken` includes the pages that a commit frees, because the next one cannot use them.
 
 static bool
 s_blocks_deletions (const lmdb_file_t *self, uint64_t taken)
@@ -341,15 +358,15 @@ s_try_commit (lmdb_file_t *self, writer_commit_t *commit)
     MDB_txn *txn;
     writer_commit_t tried = *commit;
     lmdb_meta_t meta = self->meta;
-    uint64_t taken = 0;
+    uint64_t taken = 0, freed = 0;
     int rc = s_begin_transaction (self, &txn);
     if (rc)
         return rc;
 
-    rc = s_fill_transaction (self, txn, &tried);
+    rc = s_fill_transaction (self, txn, &tried, &freed);
     if (rc == 0)
         rc = space_taken (txn, self->dbi, &taken);
-    if (rc == 0 && commit->count > 0 && s_blocks_deletions (self, taken))
+    if (rc == 0 && commit->count > 0 && s_blocks_deletions (self, taken + freed))
         rc = MDB_MAP_FULL;
     if (rc)
         mdb_txn_abort (txn);

@@ -120,6 +120,50 @@ Test (store_faults, a_member_at_its_limit_waits_for_a_trim)
     store_fixture_destroy (&self);
 }
 
+//  Commits up to `count` blocks after the previous commit, two on each page. `trims` trims
+//  the earlier blocks except the last one.
+
+static void
+s_commit_next (lmdb_file_t *file, writer_commit_t *commit, size_t count, bool trims)
+{
+    static const uint8_t bytes [1500];
+    static stint_bytes_t blocks [64];
+    for (size_t index = 0; index < count; index++)
+        blocks [index] = (stint_bytes_t){bytes, sizeof bytes};
+    uint64_t number = commit->number + commit->count;
+    *commit = (writer_commit_t){.number = number,
+                                .blocks = blocks,
+                                .count = count,
+                                .trim_to = trims ? number - 2 : 0,
+                                .deleted = commit->deleted};
+    cr_assert (lmdb_file_commit (file, commit), "%s", file->failure);
+}
+
+//  With one of these counts, the new blocks would take all free pages, while the pages of
+//  the deleted blocks cannot be used yet.
+
+Test (store_faults, a_commit_that_adds_and_deletes_leaves_pages_for_the_next_deletion)
+{
+    for (size_t count = 32; count <= 64; count++) {
+        store_fixture_t *self = store_fixture_new (&store_lmdb);
+        self->options.size_max = 1 << 20;
+        self->options.waits_at_limit = true;
+        self->options.sync = STORE_SYNC_NONE;
+        lmdb_file_t file = {0};
+        writer_commit_t commit = {.number = 1};
+        cr_assert (lmdb_file_open (&file, &self->options), "%s", file.failure);
+        while (!commit.full)
+            s_commit_next (&file, &commit, 32, false);
+        s_commit_next (&file, &commit, count, true);
+        cr_assert_eq (commit.count, count);
+        uint64_t deleted = commit.deleted;
+        s_commit_next (&file, &commit, 0, true);
+        cr_expect_gt (commit.deleted, deleted, "no deletion after %zu blocks", count);
+        lmdb_file_close (&file);
+        store_fixture_destroy (&self);
+    }
+}
+
 //  Opens and uses a store once, while a write or sync may fail. Returns true if the store
 //  has failed. Sets `*durable` to the number of the last block that must exist.
 
