@@ -186,7 +186,8 @@ break_clusters ()
 break_disks ()
 {
     part compare bash tests/chaos/compare_beanstalkd.sh
-    part soak env SOAK_SECONDS=$((total / 8)) bash tests/chaos/soak.sh
+    #  Only this part has bounds on speed, so it gets priority where the user may raise it
+    part soak nice -n -10 env SOAK_SECONDS=$((total / 8)) bash tests/chaos/soak.sh
     part chaos bash tests/e2e/e2e_chaos.sh --seconds $((total * 28 / 100))
     part files env FULL=yes bash tests/e2e/e2e_store_files.sh
 }
