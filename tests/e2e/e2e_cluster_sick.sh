@@ -35,10 +35,12 @@ await 'the slow standby catches up' is_replicated
 hand_over "$slow"
 must 0 kept stint ls mail
 
-#  The socket of the leader disappears
+#  The socket of a killed broker replaces the leader's, which would renew a missing one
+STINT_BROKER=ipc://$home/dead start_broker
+murder "$broker"
 await 'each broker could take over' is_whole
 hidden=$leader
-mv "$home/broker.$hidden" "$home/hidden"
+mv "$home/dead" "$home/broker.$hidden"
 must 124 "only standbys answer; their leader .*broker.$hidden cannot be reached" \
     stint --timeout 1s push mail lost
 await_text "^$link.$hidden  *leader" --timeout 1s cluster
