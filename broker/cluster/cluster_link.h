@@ -36,8 +36,8 @@ void cluster_link_destroy (cluster_link_t **self_p);
 //  messages use a connection of their own, so that urgent messages never wait behind them.
 //  Never blocks. Returns false when the message was dropped, because that broker is not
 //  connected or too much is waiting for it. The first urgent messages to a broker wait
-//  until the connection is established. A single bulk message may be larger than
-//  that limit.
+//  until the connection is established. A single bulk message may exceed the limit of
+//  waiting bytes (cluster_link_limit).
 bool cluster_link_send (cluster_link_t *self, const char *address, bool bulk,
                         const stint_bytes_t *frames, size_t count);
 

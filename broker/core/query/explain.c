@@ -493,8 +493,7 @@ s_old_program (explain_t *self)
     const depends_t *depends = &core->depends;
     bool is_released = self->task->state == STINT_BLOCKED
                        && depends_met (depends, depends_find (depends, self->task->id));
-    bool is_due = self->task->state == STINT_DELAYED && self->task->until <= self->now;
-    if (!attempt || self->task->state == STINT_READY || is_released || is_due
+    if (!attempt || self->task->state == STINT_READY || is_released || explain_is_due (self)
         || (task_ended (self->task->state) && !core->depends.held.head))
         return;
     uint32_t slot = tasks_find (&core->tasks, revoke_task (attempt));

@@ -69,6 +69,13 @@ uint64_t explain_say_pool (explain_t *self, const pool_row_t *pool);
 //  Reports a pool that rightly has no worker. Returns false if there is none.
 bool explain_idle_pool (explain_t *self);
 
+//  Returns true if the delay of the task is over, so that the next run makes it ready.
+static inline bool
+explain_is_due (const explain_t *self)
+{
+    return self->task->state == STINT_DELAYED && self->task->until <= self->now;
+}
+
 //  explain_waits returns true when steps hold a task up, and explain_steps reports for what
 //  they wait. explain_all_steps reports how many tasks of a group wait in each step.
 bool explain_waits (const explain_t *self);

@@ -147,8 +147,7 @@ explain_steps (explain_t *self)
                               : query_wait (self->core, s_slot (self), self->now);
     uint32_t count = 1;
     //  A task that is due starts in the next run, although some of its steps may still wait
-    bool is_due = self->task->state == STINT_DELAYED && self->task->until <= self->now;
-    if (!first || is_due)
+    if (!first || explain_is_due (self))
         return;
     s_wait (self, first);
     for (const step_t *step = NULL;
