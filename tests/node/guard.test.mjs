@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { after } from "node:test";
 
 import { findSession, toOwner } from "../../client/node/lib/worker/sweep.mjs";
@@ -89,6 +89,36 @@ for (const [group, handler] of [["function", FUNCTION], ["module", MODULE]]) {
         assert.deepEqual(pids.map(isAlive), [false, true, true, true]);
     });
 }
+
+//  Between fork and exec, every child lacks the mark. This one prolongs that moment until the file
+//  "go" exists, and then becomes a daemon of the application.
+const OWNERS = new URL("../../client/node/lib/worker/owners.mjs", import.meta.url);
+writeFileSync(`${folder}/slow_start.mjs`, `import { spawn } from "node:child_process";
+    import { NOBODY, own } from "${OWNERS}";
+    const WAIT = "while [ -d ${folder} ] && [ ! -e go ]; do sleep 0.1; done";
+    const DAEMON = "setsid sh -c ': > started; while [ -d ${folder} ]; do sleep 2; done'";
+    export default () => {
+        const isMark = ([name]) => name.startsWith("STINT_GUARD_" + process.pid);
+        const mark = Object.entries(process.env).find(isMark).join("=") + own(NOBODY);
+        const line = WAIT + "; exec env " + mark + " " + DAEMON;
+        const options = { cwd: "${folder}", env: { PATH: process.env.PATH }, stdio: "ignore" };
+        console.log("pids " + process.pid + " " + spawn("/bin/sh", ["-c", line], options).pid);
+        return new Promise(() => {});
+    };`);
+
+scenario("a daemon that the guard has seen while it started outlives the worker", async () => {
+    const handler = `(await import("file://${folder}/slow_start.mjs")).default`;
+    const { worker, task, pids } = await begin("starting", handler);
+    await until("the guard knows the child without variables", () => hasNoted(worker, pids));
+    const guards = findGuards(worker);
+    worker.kill("SIGSTOP");
+    writeFileSync(`${folder}/go`, "");
+    await until("the daemon runs", () => existsSync(`${folder}/started`));
+    worker.kill("SIGKILL");
+    await until("the guards have ended", () => !guards.some(isAlive));
+    assert.deepEqual(pids.map(isAlive), [false, true]);
+    await client.cancel(task);
+});
 
 scenario("the programs of a killed process end before its attempt fails", async () => {
     const { worker, task, pids } = await begin("killed", MODULE);

@@ -68,14 +68,16 @@ export class Guard {
 
 //  Guards the strays of this process except the `spared` ones, while `isBusy` says that handlers run.
 //  Handlers can block their thread, so another one calls this. It cannot write to their guard, and
-//  starts its own with the first stray. Returns the function that ends this.
+//  starts its own with the first stray. Every child looks like a stray between fork and exec, so
+//  that guard is told the mark, and leaves a marked child to the first one.
+//  Returns the function that ends this.
 export function guardStrays({ mark, spared }, isBusy) {
     const find = () => findStrays(process.pid, `${mark}=`).filter((id) => !spared.includes(id));
     let guard;
     const timer = setInterval(() => {
         const strays = isBusy() ? find() : [];
         if (strays.length) guard ??= new Guard();
-        guard?.note(strays);
+        guard?.note([`${mark}=`, ...strays]);
     }, STRAYS_PAUSE);
     return () => {
         clearInterval(timer);

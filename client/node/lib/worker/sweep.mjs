@@ -88,10 +88,11 @@ function kill({ pid }) {
 }
 
 //  Returns when the processes have ended. The first signals are sent before it yields. `noted` has
-//  the ids of strays, and the owners of running attempts.
+//  the ids of strays, the owners of running attempts, and perhaps the mark of another guard.
 export async function sweep(mark, noted) {
     if (!readProc("self/stat")) return;
-    const known = new Set(noted);
+    const other = noted.find((one) => one.endsWith("="));
+    const known = new Set(noted.filter((id) => !other || !hasMark(id.split(".")[0], other)));
     for (let round = 0; round < ROUNDS_MOST; round++) {
         const left = findLeft(mark, known);
         for (const { id } of left) known.add(id);
