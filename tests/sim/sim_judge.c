@@ -238,7 +238,7 @@ s_judge_retried (sim_t *self)
     uint64_t retries = 0;
     for (uint32_t index = 0; index < before->message->item_count; index++) {
         const task_t *task = sim_task (self, before->message->items [index].id);
-        retries += task && before->tasks [index].matches
+        retries += task && before->tasks [s_that_matches (self, index)].matches
                    && !s_comes_again (before->message, index)
                    && task->state == STINT_DELAYED
                    && task->failures > before->tasks [index].failures;
