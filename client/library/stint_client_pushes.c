@@ -441,6 +441,17 @@ s_on_sequence (stint_pushes_t *self, stint_dealer_t *dealer, const stint_push_t 
         self->again_at = now + SEQUENCE_MS;
 }
 
+//  Returns true if a push exceeds a limit by itself, so that its parts may fit.
+
+static bool
+s_is_too_large (const stint_message_t *message)
+{
+    if (message->command != STP_ERROR)
+        return false;
+    stint_error_cause_t cause = stint_client_cause_of (message);
+    return cause == STINT_ERROR_PUSH_TOO_LARGE || cause == STINT_ERROR_MANY_NEEDS;
+}
+
 bool
 stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
                      const stint_message_t *message, int64_t now)
@@ -464,8 +475,7 @@ stint_pushes_answer (stint_pushes_t *self, stint_dealer_t *dealer,
     bool stale = push->expected > 1;
     if (push->expected > 0)
         push->expected--;
-    bool large = message->command == STP_ERROR
-                 && stint_client_cause_of (message) == STINT_ERROR_PUSH_TOO_LARGE;
+    bool large = s_is_too_large (message);
     push->refusals += sequence || large || message->command == STP_FULL;
     bool full = message->command == STP_FULL || (large && s_is_divisible (self, push));
 

@@ -323,6 +323,67 @@ Test (client_batch, full_for_a_new_producer_is_no_more_than_full)
     batch_end (&fake, client, batch);
 }
 
+//  Answers a push like a broker for which every task has another need. `next` is the
+//  sequence number that the broker expects; returns the one that it expects afterwards.
+
+static uint64_t
+s_limit_needs (fake_t *fake, const stint_message_t *push, uint64_t next)
+{
+    if (push->sequence != next)
+        fake_sequence (fake, push->request, next);
+    else if (push->list_count > 256) {
+        stint_wire_begin (&fake->out, STP_ERROR);
+        stint_wire_number (&fake->out, 'r', push->request);
+        stint_wire_text (&fake->out, 'e', "invalid");
+        stint_wire_text (&fake->out, 'm', "at most 256 different needs");
+        stint_wire_text (&fake->out, 'o', "many_needs");
+        fake_send_out (fake);
+    }
+    else {
+        fake_accept (fake, push->request, next, push->list_count);
+        next += push->list_count;
+    }
+    return next;
+}
+
+//  Answers only when all tasks have arrived, so that the client forms long pushes.
+
+static void
+s_script_many_needs (fake_t *fake)
+{
+    fake_expect (fake, STP_BATCH);
+    fake_open (fake, BATCH, 0, 0);
+    stint_message_t pushes [8];
+    uint32_t count = 0;
+    uint64_t next = 1;
+    for (uint64_t tasks = 0; tasks < 4096 && count < 8; tasks += fake->last.list_count) {
+        fake_expect (fake, STP_PUSH);
+        pushes [count++] = fake->last;
+    }
+    for (uint32_t index = 0; index < count; index++)
+        next = s_limit_needs (fake, &pushes [index], next);
+    while (next <= 4096) {
+        fake_expect (fake, STP_PUSH);
+        next = s_limit_needs (fake, &fake->last, next);
+    }
+}
+
+Test (client_batch, a_push_with_too_many_needs_is_divided)
+{
+    fake_t fake;
+    stint_client_t *client;
+    stint_batch_t *batch;
+    stint_progress_t progress;
+    fake_start (&fake, s_script_many_needs);
+    batch_open (&fake, "album", 60000, &client, &batch);
+    stint_batch_leave_results (batch);
+    s_push_many (batch, 4096);
+    cr_assert_eq (stint_batch_flush (batch), STINT_OK, "%s", stint_client_error (client));
+    stint_batch_progress (batch, &progress);
+    cr_assert_eq (progress.pushed, 4096);
+    batch_end (&fake, client, batch);
+}
+
 static void
 s_script_stays_full (fake_t *fake)
 {
