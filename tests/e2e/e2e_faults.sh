@@ -180,7 +180,7 @@ fill_disk ()
     mounted=$home/disk
     mkdir "$store"
     next_broker
-    await 'the broker starts' is_ready_or_dead
+    await 'the broker has reserved space, which it does before its first answer' answers
     head -c 32M /dev/zero > "$home/disk/others" 2> /dev/null
     start_client $MANY
     await 'the disk is full' disk_is_full
