@@ -4,9 +4,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { Requests } from "../../client/node/lib/wire/requests.mjs";
 import { App } from "../../client/node/stint.mjs";
-import { everywhere } from "./modes.mjs";
-import { startBroker } from "./scene.mjs";
+import { everywhere, release, withWorker } from "./modes.mjs";
+import { scenario, startBroker } from "./scene.mjs";
 
 startBroker();
 
@@ -30,6 +31,24 @@ everywhere("the handle of a key follows a task that continues", CODE, async ({ a
     const again = await count.options({ unique: "cart/7" }).push(0);
     assert.deepEqual([await handle.cancel(), await again.state()], [true, "cancelled"]);
     await assert.rejects(handle.wait(), (error) => error.name === "Failed" && !error.cause);
+});
+
+scenario("a task continues between the lookup of its key and the query", async (context) => {
+    const own = await release("late", CODE);
+    const first = await own.count.options({ unique: "one" }).push(0);
+    const { ask } = Requests.prototype;
+    context.after(() => (Requests.prototype.ask = ask));
+    Requests.prototype.ask = async function askSlowly(command, fields, options) {
+        const answer = await ask.call(this, command, fields, options);
+        if (fields.o === "key" && answer[0].f.task === first.task) {
+            await first.send("add", 1);
+            await first.wait();
+        }
+        return answer;
+    };
+    await withWorker(own, [], async () => {
+        assert.match(await own.app.handle("late/one").state(), /ready|running|delayed/);
+    });
 });
 
 everywhere("a wait for a key outlasts the successors of its task", `

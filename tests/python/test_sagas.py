@@ -5,10 +5,12 @@ import itertools
 import signal
 import sys
 import unittest
+from unittest import mock
 
 import scene
 import stint
 from scene import TIMEOUT
+from stint._client.keys import find_task
 
 app = stint.App("trips", timeout=TIMEOUT)
 keys = map(str, itertools.count())
@@ -175,6 +177,23 @@ class WithBroker(Anywhere, scene.Scene):
         super().setUpClass()
         cls.addClassCleanup(app.close)
         cls.addClassCleanup(cls.end, cls.start(sys.executable, __file__, "serve"), signal.SIGKILL)
+
+    def test_a_task_continues_between_the_lookup_of_its_key_and_the_query(self):
+        first = tally.options(unique=(key := next(keys))).push(0)
+
+        async def find_slowly(session, task):
+            number = await find_task(session, task)
+            if isinstance(task, str) and number == first.task:
+                await first.send_async("add", 5)
+                await first.wait_async(timeout=TIMEOUT)
+            return number
+
+        async def ask():
+            with mock.patch("stint._client.tasks.find_task", find_slowly):
+                return await app.handle(f"trips/{key}").state_async()
+
+        self.assertIn(asyncio.run(ask()), ("ready", "running", "delayed"))
+        self.assertTrue(app.handle(f"trips/{key}").cancel())
 
     def test_a_taken_key_gets_no_second_clean_up(self):
         saga = tally.options(unique=next(keys), on_failure=tell.prepare("else"))

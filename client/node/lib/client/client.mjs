@@ -10,7 +10,7 @@ import { Cause } from "../causes.mjs";
 import { checkBehavior } from "../choices.mjs";
 import { isReplaced } from "../wire/compat.mjs";
 import { Failed, Refused } from "../errors.mjs";
-import { findTask, hasKeys, numberTasks, splitKey } from "./keys.mjs";
+import { findTask, hasKeys, numberTasks, showByKey, splitKey } from "./keys.mjs";
 import { Locks } from "./lock.mjs";
 import { Group, Schedule } from "./manage.mjs";
 import { map, sweep, unpackResult } from "./map.mjs";
@@ -380,7 +380,9 @@ export class Client {
     }
 
     //  Returns everything that is known about a task, such as its state and progress.
-    show(task, options) {
+    show(task, options = {}) {
+        if (typeof task === "string")
+            return showByKey(this.#requests, task, readLimit(options, this.#timeout));
         return this.#askAbout(task, QUERY, { o: "task" }, options).then(([{ f }]) => f);
     }
 

@@ -28,6 +28,16 @@ export async function findTask(requests, task, { until, signal }) {
     }
 }
 
+//  Returns the details of the task that has a key. If the task is done, its key may have passed to a
+//  successor since the lookup.
+export async function showByKey(requests, name, limit) {
+    for (let i = await findTask(requests, name, limit); ; ) {
+        const [{ f: shown }] = await requests.ask(QUERY, { o: "task", i }, limit);
+        if (shown.state === "done") i = await findTask(requests, name, limit);
+        if (i === shown.task) return shown;
+    }
+}
+
 export const hasKeys = ({ after }) => after?.some((task) => typeof task === "string");
 
 //  Replaces the keys of the tasks that a task waits for by their numbers.

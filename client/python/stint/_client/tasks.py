@@ -246,7 +246,13 @@ async def query(session: Session, kind: str, **fields: Any) -> dict[str, Any]:
 
 async def show(session: Session, task: Task) -> dict[str, Any]:
     """Returns all details of a task."""
-    return await query(session, "task", i=await find_task(session, task))
+    number = await find_task(session, task)
+    while True:
+        shown = await query(session, "task", i=number)
+        if shown["state"] == "done":  # its key may have passed to a successor since the lookup
+            number = await find_task(session, task)
+        if number == shown["task"]:
+            return shown
 
 
 async def rows(session: Session, kind: str, fields: dict[str, Any],
