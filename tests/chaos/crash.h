@@ -24,13 +24,17 @@
 #define CRASH_PAYLOAD_MAX 75000
 #define CRASH_RESULT_MAX 75000
 
-//  An entry in the file of the workers: an attempt that has started.
+//  An entry in the file of the workers: an attempt that has started. SIGKILL can end a
+//  write at a page boundary, and a partial entry would misalign all later entries.
 
 typedef struct {
-    uint64_t id;     //  Task number assigned by the broker
-    uint64_t fence;  //  Fence of the attempt
-    uint64_t index;  //  Task index assigned by the test, from its payload
+    uint64_t id;       //  Task number assigned by the broker
+    uint64_t fence;    //  Fence of the attempt
+    uint64_t index;    //  Task index assigned by the test, from its payload
+    uint64_t padding;  //  Keeps each entry within one page
 } crash_start_t;
+
+_Static_assert(4096 % sizeof (crash_start_t) == 0, "an entry would cross a page boundary");
 
 //  An entry in the file of the client: a received result.
 

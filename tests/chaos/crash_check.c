@@ -27,7 +27,7 @@ s_read_lines (FILE *file, size_t line)
         return self;
     size_t size = (size_t) ftell (file);
     rewind (file);
-    self.lines = malloc (size + 1);
+    self.lines = size % line == 0 ? malloc (size + 1) : NULL;
     self.count = size / line;
     if (self.lines && fread (self.lines, line, self.count, file) != self.count) {
         free (self.lines);
@@ -42,7 +42,7 @@ s_read (const char *path, size_t line)
 {
     s_file_t self = s_read_lines (fopen (path, "re"), line);
     if (!self.lines)
-        crash_fail ("cannot read %s", path);
+        crash_fail ("cannot read %s, or it has an incomplete entry", path);
     return self;
 }
 

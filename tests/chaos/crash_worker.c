@@ -83,7 +83,8 @@ s_do (s_worker_t *self, stint_attempt_t *attempt)
     stint_bytes_t payload = stint_attempt_payload (attempt);
     if (payload.size < 16 || payload.size > CRASH_PAYLOAD_MAX)
         crash_fail ("a payload of %zu bytes", payload.size);
-    crash_start_t start = {stint_attempt_id (attempt), stint_attempt_fence (attempt), 0};
+    crash_start_t start = {.id = stint_attempt_id (attempt),
+                           .fence = stint_attempt_fence (attempt)};
     memcpy (&start.index, payload.data, sizeof start.index);
     s_tell (self, HISTORY_BEGAN, &start);
     crash_pass_gate ();
