@@ -210,6 +210,19 @@ scenario("a caller hears that the workers lack its function", async () => {
     await other.close();
 });
 
+scenario("a caller hears that its group has no worker", async () => {
+    const warnings = [];
+    const other = new App("shpo", { log: { warn: (text) => warnings.push(text) } });
+    const call = await other.named("add").push(1, 2);
+    const absent = /group "shpo" waits: no worker serves the group/;
+    for (const handle of [call, await other.named("add").push(call, 1)])
+        await timesOut(absent, (timeout) => handle.wait({ timeout: 12 * timeout }));
+    assert.equal(warnings.filter((text) => absent.test(text)).length, 1);
+    assert.ok(await call.cancel());
+    await assert.rejects(call.wait(), { message: /^task \d+ is cancelled: \S/ });
+    await other.close();
+});
+
 //  Starts a worker of a new app, with this choice for the functions that it lacks.
 const startPicky = (group, choice, serving = "await app.serve();") => startNode(`
     process.env.STINT_UNKNOWN_FUNCTION = "${choice}";

@@ -23,7 +23,7 @@ export class Refused extends Error {
 export class Failed extends Error {
     constructor(results) {
         const [first, ...more] = results;
-        super(`task ${first.task} is ${first.state}: ${show(first, "\n\t")}` +
+        super(`task ${first.task} is ${first.state}: ${show(first, "\n\t") || "no reason was given"}` +
             (more.length ? ` (and ${more.length} more)` : ""));
         this.results = results;
     }

@@ -124,7 +124,7 @@ class Failed(Error):
     def __init__(self, results: Sequence[Result]) -> None:
         first, more = results[0], len(results) - 1
         text = shown(first.decode(errors="replace"), "\n\t")
-        super().__init__(f"task {first.task} is {first.state}: {text}"
+        super().__init__(f"task {first.task} is {first.state}: {text or 'no reason was given'}"
                          + f" (and {more} more)" * (more > 0))
         self.results = list(results)
 

@@ -1,6 +1,6 @@
-"""Tells callers of an app when their tasks wait for a function that the workers lack.
+"""Tells callers of an app when their tasks wait for a worker, a function or a paused group.
 
-Such a task waits for a deployment without a limit, and so would a caller with a misspelt name.
+Such a task waits for a person without a limit, and so would a caller with a misspelt name.
 """
 #  SPDX-License-Identifier: MPL-2.0
 from __future__ import annotations
@@ -13,10 +13,12 @@ from .._client.tasks import body, explain
 from .._errors import Error, Timeout
 from .._log import log
 from .._steps.code_errors import explain_reason
+from .._text import shown
 from .._wire.session import Session
 
 POLL_SECONDS = 2
 POLLS_MAX = 8  # waits that the broker is asked about at a time
+STOPS = ("paused", "no_worker")  # gates that hold up a whole group; the first one is reported
 
 
 class _Wait:
@@ -25,16 +27,20 @@ class _Wait:
 
 
 async def _find_gate(session: Session, subject: Union[int, str]) -> dict[str, Any]:
-    """Returns the missing function of a task or a group; for a blocked task, that of its group."""
+    """Returns what holds up a task or a group; for a blocked task, what holds up its group."""
     answer = await explain(session, subject)
     if answer.get("state") == "blocked":
         answer = await explain(session, answer["group"])
     gate: dict[str, Any] = next((one for one in answer["gates"] if one["gate"] == "function"), {})
+    stops = [one for name in STOPS for one in answer["gates"] if one["gate"] == name]
+    if stops and not gate:
+        group, text = answer["group"], shown(stops[0]["text"])
+        return {"text": f'group "{group}" waits: {text}', "topic": (group, stops[0]["gate"])}
     if gate.get("task"):  # the worker may have the function, and wait for a fix
         with contextlib.suppress(Error):
             reason = (await body(session, "result", gate["task"])).decode(errors="replace")
             gate["text"] = explain_reason(reason) or gate["text"]
-    return gate
+    return {"text": gate["text"], "topic": gate["function"]} if gate else {}
 
 
 class Waiters:
@@ -43,12 +49,12 @@ class Waiters:
     def __init__(self, begin: Callable[[Any], None]) -> None:
         self._begin = begin  # calls a function with the session
         self._waits: set[_Wait] = set()
-        self._reported: set[str] = set()  # functions
+        self._reported: set[object] = set()  # topics
         self._process = 0  # in which the polls run
 
     @contextlib.contextmanager
     def add(self, subject: Union[int, str]) -> Iterator[None]:
-        """Surrounds a wait for a task or a group, and adds a missing function to its Timeout."""
+        """Surrounds a wait for a task or a group, and adds what holds it up to its Timeout."""
         if self._process != os.getpid():
             self._process, self._waits = os.getpid(), set()
             self._begin(self._poll)
@@ -74,6 +80,6 @@ class Waiters:
 
     def _report(self, wait: _Wait, gate: dict[str, Any]) -> None:
         wait.reason = gate.get("text", "")
-        if gate and gate["function"] not in self._reported:
-            self._reported.add(gate["function"])
+        if gate and gate["topic"] not in self._reported:
+            self._reported.add(gate["topic"])
             log.warning("%s", wait.reason)
