@@ -40,6 +40,8 @@ start_shell shop
 task=$(stint push idle x --unique 'a/b, c-1')
 gives 0 "^task +$task" show 'idle/a/b, c-1'
 gives 0 "task $task" explain 'idle/a/b, c-1'
+run_briefly 124 "stint wait 'idle/a/b, c-1'$" result 'idle/a/b, c-1'
+run_briefly 124 "stint wait $task 'idle/a/b, c-1'$" wait "$task" 'idle/a/b, c-1'
 gives 0 "task $task is cancelled" cancel 'idle/a/b, c-1'
 gives 0 "task $task is ready" retry 'idle/a/b, c-1'
 first=$(stint push shop 'echo one' --unique plain)

@@ -24,6 +24,7 @@
 #include "client/library/stint_client_key.h"
 #include "client/library/stint_client_sets.h"
 #include "client/library/stint_client_tasks.h"
+#include "client/shared/alerts/alert_list.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/task_view.h"
 #include "common/os/stint_clock.h"
@@ -85,19 +86,25 @@ s_payload (const command_call_t *call, stint_bytes_t *payload, const uint8_t **o
     return code;
 }
 
-//  Prints which tasks have not ended at the timeout. Returns COMMAND_TIMEOUT.
+//  Prints which tasks have not ended at the timeout. The hint names a task by its key if
+//  the user has, because a wait for its id would not follow it to a successor. `words` are
+//  the user's names of the tasks, or null. Returns COMMAND_TIMEOUT.
 
 static int
-s_fail_open (const uint64_t *ids, int count)
+s_fail_open (const uint64_t *ids, char *const *words, int count)
 {
     char list [OPEN_SHOWN * 24 + 32] = "";
+    char hint [OPEN_SHOWN * ALERT_TEXT_SIZE + 32];
+    snprintf (hint, sizeof hint, "wait for %s: stint wait", count == 1 ? "it" : "them");
     for (int at = 0; at < count && at < OPEN_SHOWN; at++) {
+        char name [ALERT_TEXT_SIZE];
         size_t end = strlen (list);
         snprintf (list + end, sizeof list - end, " %" PRIu64, ids [at]);
+        if (!words || !strchr (words [at], '/') || !*alert_quote (words [at], name))
+            snprintf (name, sizeof name, "%" PRIu64, ids [at]);
+        end = strlen (hint);
+        snprintf (hint + end, sizeof hint - end, " %s", name);
     }
-    char hint [sizeof list + 32];
-    snprintf (hint, sizeof hint, "wait for %s: stint wait%s", count == 1 ? "it" : "them",
-              list);
     if (count > OPEN_SHOWN) {
         size_t end = strlen (list);
         snprintf (list + end, sizeof list - end, " and %d more", count - OPEN_SHOWN);
@@ -117,7 +124,7 @@ s_wait_and_print (command_call_t *call, command_awaited_t task, bool forever,
     stint_result_t result;
     int code = command_wait_for (call, &task, command_deadline (call, forever), &result);
     if (code == COMMAND_OPEN)
-        return s_fail_open ((uint64_t []){task.id}, 1);
+        return s_fail_open (&task.id, task.key ? call->words : NULL, 1);
     map_return_t returned = {.call = call};
     if (code == COMMAND_OK && result.state == STINT_DONE) {
         code = map_return_store (&returned, result.result, result.number, patterns);
@@ -283,12 +290,14 @@ s_on_wait (command_call_t *call)
     command_hold_interrupt ();
     for (int at = 0; at < call->count && s_goes_on (code); at++) {
         code = s_wait_for_one (call, words [at], &ids [at], until);
-        if (code == COMMAND_OPEN)
+        if (code == COMMAND_OPEN) {
+            words [open] = words [at];
             ids [open++] = ids [at];
+        }
         worst = code > worst ? code : worst;
     }
     if (open > 0) {
-        code = s_fail_open (ids, open);
+        code = s_fail_open (ids, words, open);
         worst = code > worst ? code : worst;
     }
     free (words);
