@@ -76,6 +76,17 @@ end "$by_http"
 [ "$(cat http.log)" = 'd 3' ] || fail 'the request has ended with a replaced task'
 says 'replaced by task' ask wait "$replaced" || fail "a wait for an id: $(cat said)"
 
+#  A key is never shown as done while its task continues as a new one, again and again
+PATH=$bin:$PATH start_worker endless --exec 'stint continue x'
+stint push endless x --unique loop > /dev/null
+for _ in {1..300}; do stint --json show endless/loop; done > by_command
+curl -sS --noproxy '*' -H 'X-Stint: 1' "http://127.0.0.1:$port/api/show/endless/loop#[1-1000]" > by_http
+for way in by_command:300 by_http:1000; do
+    shown=$(grep -oE '"state":"(ready|running)"' "${way%:*}" | wc -l)
+    [ "$shown" = "${way#*:}" ] || fail "$way: the task was ready or running only $shown times"
+done
+stint -q group pause endless
+
 #  The key names a replaced task if the later one was deleted
 change gone d 1 > /dev/null
 dropped=$(change gone d 2)

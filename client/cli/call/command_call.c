@@ -370,6 +370,20 @@ command_query (command_call_t *call, const stint_query_t *query, stint_bytes_t *
 }
 
 int
+command_query_task (command_call_t *call, const char *word, stint_query_t *query,
+                    stint_bytes_t *map)
+{
+    for (uint64_t before = 0;; before = query->task) {
+        int code = command_task_number (call, word, &query->task);
+        if (code == COMMAND_OK)
+            code = command_query (call, query, map);
+        if (code != COMMAND_OK || query->task == before || !strchr (word, '/')
+            || !answer_is (*map, FIELD_STATE, "done"))
+            return code;
+    }
+}
+
+int
 command_read_file (int file, const char *name, stint_bytes_t *payload)
 {
     stint_writer_t all = {NULL, 0, 0};

@@ -98,6 +98,12 @@ int command_task_number (const command_call_t *call, const char *word, uint64_t 
 //  call->count to the number of tasks. The caller frees *ids after a success.
 int command_task_numbers (command_call_t *call, uint64_t **ids);
 
+//  Sends a query about the task that a word names, and sets query->task. If the task of a
+//  key is done, the key may have passed to a successor since the lookup, and the query is
+//  then repeated for the successor.
+int command_query_task (command_call_t *call, const char *word, stint_query_t *query,
+                        stint_bytes_t *map);
+
 //  Reads the name of a task state. Returns COMMAND_OK, or another exit code after an
 //  error message.
 int command_state (const char *name, stint_state_t *state);

@@ -488,14 +488,13 @@ s_on_show (command_call_t *call)
     if (options->step && (options->payload || call->json))
         return command_fail (COMMAND_USAGE, NULL,
                              "--step prints a value as it is, without --payload or --json");
-    int code = command_task_number (call, call->words [0], &query.task);
-    if (code != COMMAND_OK)
-        return code;
-    if (options->step)
-        return s_print_step_value (call, query.task);
+    if (options->step) {
+        int code = command_task_number (call, call->words [0], &query.task);
+        return code == COMMAND_OK ? s_print_step_value (call, query.task) : code;
+    }
 
     stint_bytes_t map;
-    code = command_query (call, &query, &map);
+    int code = command_query_task (call, call->words [0], &query, &map);
     if (code != COMMAND_OK)
         return code;
     if (options->payload)

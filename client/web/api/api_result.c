@@ -146,9 +146,19 @@ api_await_result (api_visit_t *self)
     api_ask (self, self->until, s_on_outcome, s_on_no_end);
 }
 
+//  If the task of a key is done, the key may have passed to a successor since the lookup,
+//  so the key is looked up again.
+
 static void
 s_on_task (api_visit_t *self, stint_message_t *answer)
 {
+    uint64_t *done = self->state ? self->state : api_state (self, sizeof *done);
+    if (self->wish.keyed && *done != self->wish.task
+        && answer_is (answer->fields, FIELD_STATE, "done")) {
+        *done = self->wish.task;
+        api_run_route (self);
+        return;
+    }
     api_text_t text;
     task_view_put_json (api_text_open (&text), answer->fields, (stint_bytes_t){NULL, 0},
                         (stint_bytes_t){NULL, 0});
