@@ -276,6 +276,7 @@ await 'the late task has ended' says '^[0-9].*busy' stint ls --state 'done' busy
 
 #  Tasks that no worker takes
 expect 1 '^waits +1 task of "deserted" waits: no worker serves the group$'
+expect 1 "^ +for functions: python3 -m stint MODULE --offers 'gpu=2 zone=eu' +# .* FILE --offers '.*'$"
 heed 'of "deserted"' 's/COMMAND/cat/'
 expect 1 '^waits +tasks of "render" wait: no connected worker offers gpu=2$'
 heed 'of "render"' 's/COMMAND/cat/'

@@ -213,7 +213,8 @@ class Page(unittest.TestCase):
             return [...showAlert({ kind: "lost", text: "t", actions })
                 .querySelectorAll("code, .command + p")].map((node) => node.textContent)""", lines),
                          [*lines, "Replace COMMAND with the program for these tasks, on a machine "
-                                  "that has it."])
+                                  "that has it. If they call functions, start the worker of their "
+                                  "app instead."])
 
     def test_no_button_of_an_alert_acts_before_its_question_is_answered(self):
         self.visit()

@@ -191,6 +191,32 @@ class InPython(Anywhere, Served):
         self.assertEqual(flow.wait(**LIMIT), 3)
         self.assertEqual((self.client.show(call.task)["attempts"], self.end(new)), (1, 0))
 
+    def test_a_wait_says_that_the_group_has_no_worker_or_is_paused(self):
+        other = stint.App("shpo")
+        self.addCleanup(other.close)
+        call = other.named("add").push(1, 2)
+        self.addCleanup(call.cancel)
+        absent, paused = 'group "shpo" waits: no worker serves the group', "waits: .*paused"
+        with self.assertLogs("stint") as logs:
+            self.times_out(absent, lambda seconds: call.wait(timeout=12 * seconds))
+            self.output(*scene.STINT, "group", "pause", "shpo")
+            self.times_out(paused, lambda seconds: call.wait(timeout=12 * seconds))
+        self.assertEqual([absent in line for line in logs.output], [True, False])
+
+    def test_the_commands_advise_the_worker_of_an_app_for_a_call(self):
+        other = stint.App("unserved")
+        self.addCleanup(other.close)
+        call = other.named("add").push(1, 2)
+        self.addCleanup(call.cancel)
+        advice = "python3 -m stint MODULE    # in Node: npx stint-node FILE\n"
+        for subject in call.task, "unserved":
+            said = self.output(*scene.STINT, "explain", subject) + "\n"
+            self.assertIn(f"try: {advice}", said)
+            self.assertNotIn("--exec", said)
+        self.addCleanup(self.end, self.start(*scene.STINT, "wait", call.task))
+        scene.until("wait advises it",
+                    lambda: f"start one: {advice}" in (self.home / "log").read_text())
+
     def test_the_wait_for_a_function_can_expire(self):
         self.assertIn("expired", self.reason(app.named("ad").options(expires="1s").push(),
                                              "cancelled"))

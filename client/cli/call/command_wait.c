@@ -114,7 +114,7 @@ s_look_at_wait (command_call_t *call, uint64_t id)
     if (strcmp (state, "ready") != 0
         || map_group_ask (call->client, name, &group) != STINT_OK)
         return again;
-    return map_group_say_idle (call, name, &group, "...") ? 0 : again;
+    return map_group_say_idle (call, name, &group, NULL) ? 0 : again;
 }
 
 command_awaited_t

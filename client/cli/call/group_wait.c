@@ -41,7 +41,7 @@ s_say_idle (const command_call_t *call, const char *name)
 {
     map_group_t group = {.workers = 0};
     return map_group_ask (call->client, name, &group) == STINT_OK
-           && map_group_say_idle (call, name, &group, "...");
+           && map_group_say_idle (call, name, &group, NULL);
 }
 
 int

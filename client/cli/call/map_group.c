@@ -6,8 +6,10 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "client/cli/call/app_worker.h"
 #include "client/cli/call/command_call.h"
 #include "client/library/stint_client_tasks.h"
+#include "client/shared/alerts/alert_gate.h"
 #include "client/shared/print/answer.h"
 #include "client/shared/print/code_error.h"
 #include "client/shared/print/text.h"
@@ -66,16 +68,21 @@ s_say_unserved (const command_call_t *call, const char *name, const char *progra
     bool answered = stint_client_query (call->client, &query, &map) == STINT_OK;
     if (answered && answer_find (map, FIELD_GATES, FIELD_GATE, "full").size > 0)
         return false;
-    if (answered && s_find_reason (map, reason, sizeof reason))
+    if (answered && s_find_reason (map, reason, sizeof reason)) {
         command_notice (call,
                         "group \"%s\" waits: %s\n"
                         "       workers: stint worker list",
                         name, reason);
+        return true;
+    }
+    char worker [ALERT_TEXT_SIZE];
+    if (!program && app_worker_is_needed (call->client, name, 0))
+        alert_gate_app_worker ("", worker);
     else
-        command_notice (call,
-                        "group \"%s\" waits: %s\n"
-                        "       start one: stint-worker %s --exec %s",
-                        name, stint_cause_words (STINT_CAUSE_NO_WORKER), name, program);
+        snprintf (worker, sizeof worker, "stint-worker %s --exec %s", name,
+                  program ? program : "...");
+    command_notice (call, "group \"%s\" waits: %s\n       start one: %s", name,
+                    stint_cause_words (STINT_CAUSE_NO_WORKER), worker);
     return true;
 }
 

@@ -21,8 +21,9 @@ typedef struct {
 stint_status_t map_group_ask (stint_client_t *client, const char *name, map_group_t *group);
 
 //  Prints to standard error why no task of a group starts: the group is paused, or it has
-//  no worker that takes tasks. `program` is the program in the suggested worker command.
-//  Returns false if the group has workers and is not paused.
+//  no worker that takes tasks. `program` is the program in the suggested worker command,
+//  or null if the caller has not pushed the tasks. Returns false if the group has workers
+//  and is not paused.
 bool map_group_say_idle (const command_call_t *call, const char *name,
                          const map_group_t *group, const char *program);
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/cli/call/app_worker.h"
 #include "client/cli/call/command_call.h"
 #include "client/cli/call/command_list.h"
 #include "client/library/stint_client_tasks.h"
@@ -219,12 +220,25 @@ s_print_choice (stint_bytes_t gate)
     command_print_line ("if it has not: stint retry %" PRIu64 " --from %s", task, step);
 }
 
+//  Prints an advised command. `task` is 0 if the advice is for the whole group.
+
+static void
+s_print_try (command_call_t *call, const char *advice, const char *group, uint64_t task)
+{
+    char app [ALERT_TEXT_SIZE];
+    if (alert_gate_advises_exec (advice)
+        && app_worker_is_needed (call->client, group, task))
+        advice = alert_gate_app_worker (advice, app);
+    if (*advice)
+        command_print_line ("try: %s", advice);
+}
+
 //  Prints the command that helps against the first gate, and against each gate about a step
 //  of a task, because each of them holds up a branch. If all workers are full, another one
 //  helps a task only if it offers what the task needs.
 
 static void
-s_print_advice (stint_bytes_t map, const char *group, bool task)
+s_print_advice (command_call_t *call, stint_bytes_t map, const char *group, bool task)
 {
     char advice [ALERT_TEXT_SIZE];
     bool first = true;
@@ -237,7 +251,7 @@ s_print_advice (stint_bytes_t map, const char *group, bool task)
             s_print_choice (gate);
         else if ((first || (task && answer_value (gate, FIELD_STEP).size > 0))
                  && *alert_gate_advice (gate, group, advice))
-            command_print_line ("try: %s", advice);
+            s_print_try (call, advice, group, task ? answer_number (map, FIELD_TASK) : 0);
     }
 }
 
@@ -257,7 +271,7 @@ s_print (command_call_t *call, stint_bytes_t map, bool task)
         s_print_task_tail (call, map, gates);
     else
         s_print_group_tail (call, map, group, gates);
-    s_print_advice (map, group, task);
+    s_print_advice (call, map, group, task);
     if (!task)
         s_print_dead (call, group);
     else if (answer_is (map, FIELD_STATE, "dead"))

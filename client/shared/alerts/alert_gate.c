@@ -10,7 +10,8 @@
 #include "common/proto/stint_cause.h"
 #include "common/proto/stint_need.h"
 
-#define NAME_SIZE 80  //  Size of a name, with its final null
+#define NAME_SIZE 80            //  Size of a name, with its final null
+#define EXEC " --exec COMMAND"  //  End of a command that starts a worker
 
 //  Advises a worker that offers what a task needs, or has the files of which the task reads
 //  a piece.
@@ -20,10 +21,9 @@ s_advise_offers (const char *needs, const char *group, char text [ALERT_TEXT_SIZ
 {
     char word [ALERT_TEXT_SIZE];
     if (stint_need_names (stint_bytes_of (needs), STINT_NEED_PIECES))
-        snprintf (text, ALERT_TEXT_SIZE, "stint-worker %s --data FOLDER --exec COMMAND",
-                  group);
-    else if (snprintf (text, ALERT_TEXT_SIZE, "stint-worker %s --offers %s --exec COMMAND",
-                       group, alert_quote (needs, word))
+        snprintf (text, ALERT_TEXT_SIZE, "stint-worker %s --data FOLDER" EXEC, group);
+    else if (snprintf (text, ALERT_TEXT_SIZE, "stint-worker %s --offers %s" EXEC, group,
+                       alert_quote (needs, word))
              >= ALERT_TEXT_SIZE)
         text [0] = 0;
 }
@@ -87,5 +87,27 @@ alert_gate_advice (stint_bytes_t gate, const char *group, char text [ALERT_TEXT_
         snprintf (text, ALERT_TEXT_SIZE, "stint batch list %s", group);
     else
         snprintf (text, ALERT_TEXT_SIZE, "%.*s", ALERT_TEXT_SIZE - 1, words.text);
+    return text;
+}
+
+bool
+alert_gate_advises_exec (const char *command)
+{
+    size_t size = strlen (command);
+    return size >= strlen (EXEC) && strcmp (command + size - strlen (EXEC), EXEC) == 0
+           && !strstr (command, " --data FOLDER ");
+}
+
+char *
+alert_gate_app_worker (const char *command, char text [ALERT_TEXT_SIZE])
+{
+    const char *offers = strstr (command, " --offers ");
+    int size = offers ? (int) (strlen (offers) - strlen (EXEC)) : 0;
+    offers = offers ? offers : "";
+    if (snprintf (text, ALERT_TEXT_SIZE,
+                  "python3 -m stint MODULE%.*s    # in Node: npx stint-node FILE%.*s", size,
+                  offers, size, offers)
+        >= ALERT_TEXT_SIZE)
+        text [0] = 0;
     return text;
 }

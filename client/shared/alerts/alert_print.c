@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/shared/alerts/alert_action.h"
+#include "client/shared/alerts/alert_gate.h"
 #include "client/shared/alerts/alert_marks.h"
 #include "client/shared/json/json.h"
 
@@ -43,6 +44,7 @@ alert_help (const alert_t *self, char text [ALERT_HELP_SIZE])
 {
     char line [ALERT_TEXT_SIZE];
     const alert_mark_t *marks [] = {self->maintenance, self->seen, self->note};
+    const char *worker = self->advice;
     text [0] = 0;
     if (self->action_count == 0 && *self->advice)
         s_add_line (text, "try", self->advice);
@@ -51,7 +53,11 @@ alert_help (const alert_t *self, char text [ALERT_HELP_SIZE])
         //  Scripts find the advice behind "try:"
         bool advised = at == 0 && strcmp (action->command, self->advice) == 0;
         s_add_line (text, advised ? "try" : action->label, action->command);
+        worker = alert_gate_advises_exec (action->command) ? action->command : worker;
     }
+    //  An alert does not know whether its tasks call functions
+    if (alert_gate_advises_exec (worker) && *alert_gate_app_worker (worker, line))
+        s_add_line (text, "for functions", line);
     if (self->count > 1 && !strstr (self->text, self->example))
         s_add_line (text, "the last one", self->example);
     for (size_t at = 0; at < sizeof marks / sizeof marks [0]; at++) {

@@ -39,7 +39,8 @@ function alertRequest(action, alert) {
     }[action];
 }
 
-const PROGRAM = "Replace COMMAND with the program for these tasks, on a machine that has it.";
+const PROGRAM = "Replace COMMAND with the program for these tasks, on a machine that has it. "
+    + "If they call functions, start the worker of their app instead.";
 
 const isLink = ({ action }) => action === "input" || action === "show";
 
