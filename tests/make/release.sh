@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit
 #  Each part is a target with its variables. CI=true makes a skipped test an error; the suites of
 #  other projects in test-platforms and proof skip some of their own tests. A fix needs a new
 #  commit and so repeats all parts, which is why those that go beyond CI come early.
-PROOF=(proof 'lint CI=true' check)
+ANALYSES=('lint CI=true' check)
 PLATFORMS=(dist test-platforms)
 TIERS=(
     test-fresh
@@ -57,6 +57,15 @@ run_series ()
     done
 }
 
+#  The analyses have no time limits, so they can take the processor time that the tests leave.
+#  Otherwise they delay test-platforms, which ends last and leaves a processor idle.
+prove_and_analyze ()
+{
+    run_series proof
+    renice -n 19 -p "$BASHPID" > /dev/null
+    run_series "${ANALYSES[@]}"
+}
+
 commit=$(git rev-parse HEAD) || exit
 is_unchanged || { echo 'release-check: commit or remove the changes that git status lists'; exit 1; }
 results=.build/release-check/$commit
@@ -65,10 +74,10 @@ run_series "$FIRST"
 
 #  Unlike background jobs, the parts of a pipeline end with Ctrl-C.
 {
-    run_series "${PROOF[@]}" >&3 | run_series "${PLATFORMS[@]}" >&3 | run_series "${TIERS[@]}"
+    prove_and_analyze >&3 | run_series "${PLATFORMS[@]}" >&3 | run_series "${TIERS[@]}"
 } 3>&1
 
-parts=("$FIRST" "${PLATFORMS[@]}" "${PROOF[@]}" "${TIERS[@]}") failed=''
+parts=("$FIRST" "${PLATFORMS[@]}" proof "${ANALYSES[@]}" "${TIERS[@]}") failed=''
 for name in "${parts[@]%% *}"; do
     [ -e "$results/$name.passed" ] || failed+=" $name"
 done

@@ -55,9 +55,14 @@ checks 0 'release-check: ok'
 mkfifo ../meeting
 echo "timeout $TEST_TIMEOUT cat ../meeting" > ../proof.sh
 echo "timeout $TEST_TIMEOUT tee ../meeting" > ../test-platforms.sh
+for part in proof lint check test-platforms test-clients; do
+    echo "nice > ../$part.nice" >> "../$part.sh"
+done
 touch new
 commit
 checks 0 'release-check: ok'
 [ "$ran" = "$all" ] || fail "on a new commit, it runs only: $ran"
+niceness=$(cat ../{lint,check,proof,test-platforms,test-clients}.nice | xargs)
+[ "$niceness" = "19 19 $(nice) $(nice) $(nice)" ] || fail "the parts have the niceness $niceness"
 
 echo 'failed parts run again, and passed ones only on another commit'
