@@ -96,9 +96,12 @@ MODE_fuzz := -O1 -g1 $(SANITIZED) -fsanitize=fuzzer-no-link -fno-omit-frame-poin
 MODE_tsan := -O1 -g1 -fsanitize=thread -fno-omit-frame-pointer
 $(if $(MODE_$(MODE)),,$(error MODE=$(MODE): there are $(MODES)))
 
+#  GCC before 14 and clang before 18 know C23 only as c2x.
+STANDARD = $(call once,STANDARD,$(CC) -std=c23 -E - < /dev/null > /dev/null 2>&1 && echo c23 || echo c2x)
+
 #  Includes carry their path. Only the installed headers include stint.h without one.
 INCLUDES := -I. -Icommon
-COMPILE = -std=c11 -pipe -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) $(WARNINGS) \
+COMPILE = -std=$(STANDARD) -pipe -g -fPIC -fvisibility=hidden -D_GNU_SOURCE $(INCLUDES) $(WARNINGS) \
           $(MODE_$(MODE)) $(LIB_CFLAGS) $(CPPFLAGS) $(CFLAGS)
 LINK = $(filter -fsanitize=% --coverage,$(MODE_$(MODE))) -pthread -Wl,--as-needed \
        -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack $(CFLAGS) $(LDFLAGS)
@@ -468,7 +471,8 @@ MARKDOWN = README.md $(shell find .github broker client common examples tests wo
 links: | packages
 	@tests/lint/links.py $(MARKDOWN) tests/sim/*.c && echo '$@: ok'
 
-#  The usual linters, on new files only; make check looks at all files in C.
+#  The usual linters, on new files only; make check looks at all files in C. They use clang, not CC.
+lint tidy: STANDARD = c2x
 LINT = . tests/tools.sh && COMPILE='$(COMPILE) $(USER_INCLUDES)' "$$PYTHON" tests/lint/lint.py
 
 lint: | $(B)/raft

@@ -25,7 +25,7 @@ static void *s_context;
 static auth_t *s_auth;
 static void *s_asker;  //  Socket that sends the requests, like that of libzmq
 
-static const uint8_t s_known [AUTH_KEYS_SIZE] = "the one and only key that counts";
+static const uint8_t s_known [AUTH_KEYS_SIZE + 1] = "the one and only key that counts";
 
 static void
 s_keep (const char *folder, const char *file, const stint_key_t *key)
