@@ -90,11 +90,10 @@ suites    python3-cloudpickle python cloudpickle
 -         chromium-driver  program  chromedriver
 -         default-jdk-headless program javac
 -         maven            program  mvn
--         golang-go        language go
+-         golang-go        program  go
 -         ruby             language ruby
 -         php-cli          language php
 -         lua5.4           language lua5.4
--         cargo            language cargo
 check     clang            program  clang
 check     clang-format     program  clang-format
 check     clang-tidy       program  clang-tidy

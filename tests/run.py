@@ -58,7 +58,7 @@ ABILITIES = {
 
 #  Scripts inherit only these variables, so that the user's settings cannot change a result.
 INHERITED = re.compile("PATH|USER|LOGNAME|CC|CI|PYTHON|PKG_CONFIG_PATH|LD_LIBRARY_PATH|"
-                       "TEST_TIMEOUT|SEED|ONLY|FULL|KEEP|DELAYS|BUILD_CACHE|GOCACHE")
+                       "TEST_TIMEOUT|SEED|ONLY|FULL|KEEP|DELAYS|BUILD_CACHE|GOCACHE|RUSTUP_HOME")
 INHERITED_FOR_REGISTRY = re.compile("npm_config_.*|https_proxy|NODE_EXTRA_CA_CERTS", re.I)
 INHERITED_FOR_PLATFORMS = re.compile("HF_ENDPOINT|HF_HUB_.*|SSL_CERT_FILE|REQUESTS_CA_BUNDLE")
 
