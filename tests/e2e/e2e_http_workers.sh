@@ -6,7 +6,7 @@
 #    ONLY         only tests with this in their names             (optional)
 #
 #  Tier: clients
-#  Needs: cluster python3-jsonschema golang-go default-jdk-headless
+#  Needs: cluster python3-jsonschema
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

@@ -11,7 +11,7 @@
 #  commands run in a copy of the folder, in which ports and paths are those of this script.
 #
 #  Tier: clients
-#  Needs: curl netbase golang-go ruby ruby-ffi-rzmq ruby-msgpack php-cli php-curl php-zmq php-msgpack default-jdk-headless libjeromq-java libmsgpack-java perl libzmq-ffi-perl libdata-messagepack-perl lua5.4 lua-socket cargo librust-zmq-dev librust-rmp-dev
+#  Needs: curl netbase ruby ruby-ffi-rzmq ruby-msgpack php-cli php-curl php-zmq php-msgpack libjeromq-java libmsgpack-java perl libzmq-ffi-perl libdata-messagepack-perl lua5.4 lua-socket librust-zmq-dev librust-rmp-dev
 
 # tests/e2e/scene.sh assigns variables that are used here.
 # shellcheck disable=SC2154

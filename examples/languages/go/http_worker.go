@@ -233,15 +233,13 @@ func main() {
 	overdue, interrupt := context.WithCancel(context.Background())
 	refusals := make(chan error, slots)
 	var serving sync.WaitGroup
-	for slot := 0; slot < slots; slot++ {
-		serving.Add(1)
-		go func() {
-			defer serving.Done()
+	for range slots {
+		serving.Go(func() {
 			if err := serve(overdue); err != nil {
 				refusals <- err
 				stop()
 			}
-		}()
+		})
 	}
 	<-stopping.Done()
 	stop() // a second signal kills the worker

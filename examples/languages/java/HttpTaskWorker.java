@@ -146,11 +146,11 @@ public class HttpTaskWorker {
 
     // Interrupts the thread if it still runs at the time limit.
     static void limit(Thread thread, long limitMs) {
-        new Thread(new FutureTask<>(() -> {
+        Thread.startVirtualThread(new FutureTask<>(() -> {
             thread.join(limitMs);
             thread.interrupt();
             return null;
-        })).start();
+        }));
     }
 
     // Reports even a cancelled attempt, so that the broker knows that it has stopped.
