@@ -205,6 +205,16 @@ check_types ()
             > "$home/types.log"
 }
 
+#  Checks the types with the newest TypeScript, which needs a newer Node than Debian's.
+check_newest_types ()
+{
+    local tools=$PWD/.build/typescript
+    install_once with_npm "$tools" typescript@7 @types/node@26
+    "$tools/node_modules/.bin/tsc" --noEmit --strict --module nodenext --types node \
+        --typeRoots "$tools/node_modules/@types" tests/node/*.mts "$home/archive/types.cts" \
+        > "$home/types.log" || fail 'the types do not fit the newest TypeScript'
+}
+
 #  Expects a worker to refuse a call as tests/node/typescript/jobs.ts does: serve_typescript COMMAND...
 serve_typescript ()
 {
@@ -285,7 +295,10 @@ stint -q key init --address "$address" || fail 'the broker gets no key'
 stint -q key new beta --role operator > "$home/beta.key" || fail 'there is no key'
 start_broker --listen "$address" --listen "$STINT_BROKER" --liveness 100
 run_examples "$home/folder"
-[ "$("$node" -p process.features.require_module)" != true ] || check_typescript
+if [ "$("$node" -p process.features.require_module)" = true ]; then
+    check_newest_types
+    check_typescript
+fi
 (
     unset STINT_BROKER
     export STINT_KEY_FILE=$home/beta.key

@@ -17,7 +17,7 @@ export PYTHONPATH=$PWD/client/python FIXED=$home/fixed AXE=$home/node_modules/ax
 
 ask () { stint -q --timeout "${TEST_TIMEOUT}s" "$@"; }
 
-npm install --no-audit --no-fund --ignore-scripts --prefer-offline --prefix "$home" axe-core@4.14.1 ||
+npm install --no-audit --no-fund --ignore-scripts --prefer-offline --prefix "$home" axe-core@4.14.2 ||
     fail 'npm cannot install axe-core'
 printf 'limits\n    groups = 20000\n' > "$home/broker.zpl"
 #  One test waits for the loss of a worker. stint-web waits only 3 seconds for the broker, which a

@@ -8,6 +8,7 @@
 # shellcheck disable=SC2154
 
 export PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_ROOT_USER_ACTION=ignore
+python_version=$(< .python-version)
 
 #  Runs "COMMAND FOLDER NAME..." with an empty folder, unless the folder has these names from an
 #  earlier run: install_once COMMAND FOLDER NAME...
@@ -21,10 +22,11 @@ install_once ()
     echo "${*:3}" > "$2/installed"
 }
 
-#  Creates a virtual environment with packages from PyPI: with_pip FOLDER NAME...
+#  Creates a virtual environment of Python $python_version with packages from PyPI:
+#  with_pip FOLDER NAME...
 with_pip ()
 {
-    "$PYTHON" -m venv "$1" && "$1/bin/python" -m pip install "${@:2}"
+    "python$python_version" -m venv "$1" && "$1/bin/python" -m pip install "${@:2}"
 }
 
 #  Fills FOLDER/programs with packages from conda-forge: with_conda FOLDER NAME...

@@ -307,7 +307,7 @@ builds_with_old_glibc ()
 
 installs_with_pnpm ()
 {
-    npm install --no-audit --no-fund --prefix "$home/pnpm" pnpm@10 || return
+    npm install --no-audit --no-fund --prefix "$home/pnpm" pnpm@12 || return
     rm -rf node_modules package*.json
     mkdir with_pnpm && cd with_pnpm || return
     PATH=$home/pnpm/node_modules/.bin:$PATH XDG_DATA_HOME=$PWD XDG_CACHE_HOME=$PWD XDG_STATE_HOME=$PWD \

@@ -23,7 +23,7 @@ install_jars ()
     ! cmp -s "$sources/pom.xml" "$tools/installed" || return 0
     rm -rf "$tools/jars"
     mvn --batch-mode --quiet --file "$sources/pom.xml" -Dmaven.repo.local="$tools/maven" \
-        org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
+        org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
         -DoutputDirectory="$tools/jars" && cp "$sources/pom.xml" "$tools/installed"
 }
 

@@ -69,7 +69,8 @@ must_run () { ! stint show "$task" --step "$1" > /dev/null 2>&1 || fail "the ste
 
 is_shown_done () { page 'return state.textContent' > "$home/shown" && [ "$(< "$home/shown")" = '"done"' ]; }
 
-install_once with_model "$tools" python=3.12 pytorch-cpu transformers pyzmq msgpack-python
+install_once with_model "$tools" "python=$(< examples/model/.python-version)" pytorch-cpu \
+    transformers pyzmq msgpack-python
 stint key init > "$home/key.log" 2>&1 || fail 'no keys'
 token=$(stint key new reader --http --push letters 2>> "$home/key.log") || fail 'no token'
 start_cluster

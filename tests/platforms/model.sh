@@ -5,13 +5,12 @@
 #  The libraries and the model are installed into .build/model, and kept for the next run.
 #
 #  Tier: platforms
-#  Needs: python3-venv
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh model
 . tests/e2e/install.sh
-tools=$PWD/.build/model
+tools=$PWD/.build/model python_version=$(< examples/model/.python-version)
 python=$tools/bin/python
 export HF_HOME=$tools/hub HF_HUB_DISABLE_TELEMETRY=1 STINT_KEYS=$home/keys
 unset HF_HUB_CACHE STINT_KEY_FILE {OMP,OPENBLAS,MKL}_NUM_THREADS

@@ -9,7 +9,7 @@
 #  because that of Debian 12 is too old for oapi-codegen.
 #
 #  Tier: platforms
-#  Needs: curl python3-venv default-jdk-headless maven
+#  Needs: curl default-jdk-headless maven
 
 # tests/e2e/scene.sh assigns variables that are used here; the checks are called by name.
 # shellcheck disable=SC2154,SC2317
@@ -19,7 +19,7 @@ cd "$(dirname "$0")/../.." || exit
 . tests/e2e/install.sh
 sources=$PWD/tests/platforms/openapi tools=$PWD/.build/openapi
 maven=(mvn --batch-mode --quiet -Dmaven.repo.local="$tools/maven")
-dependency=org.apache.maven.plugins:maven-dependency-plugin:3.6.1
+dependency=org.apache.maven.plugins:maven-dependency-plugin:3.11.0
 export STINT_KEYS=$home/keys XDG_STATE_HOME=$home
 unset STINT_KEY_FILE
 
@@ -28,19 +28,17 @@ with_maven () { "${maven[@]}" "$dependency:copy" -DoutputDirectory="$1" -Dartifa
 
 check_go ()
 {
-    command -v micromamba > /dev/null || fail 'needs micromamba in PATH, for conda-forge'
-    install_once with_conda "$tools/compiler" go-nocgo=1.26
-    export PATH=$tools/compiler/programs/bin:$PATH GOPATH=$tools/modules GOCACHE=$tools/cache
+    export GOPATH=$tools/modules GOCACHE=$tools/cache
     export GOFLAGS=-modcacherw  # so that make clean can remove the modules
-    install_once with_go "$tools/go" github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.5.1
+    install_once with_go "$tools/go" github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0
     "$tools/go/oapi-codegen" -generate types,client -package main ../openapi.json > api.go &&
-        cp "$sources/use.go" . && go mod init use && go get github.com/oapi-codegen/runtime@v1.1.2 &&
+        cp "$sources/use.go" . && go mod init use && go get github.com/oapi-codegen/runtime@v1.11.1 &&
         go mod tidy && go run .
 }
 
 check_java ()
 {
-    install_once with_maven "$tools/java" org.openapitools:openapi-generator-cli:7.27.0
+    install_once with_maven "$tools/java" org.openapitools:openapi-generator-cli:7.29.0
     java -jar "$tools"/java/*.jar generate -i ../openapi.json -g java --library okhttp-gson \
         -p useSingleRequestParameter=true &&
         "${maven[@]}" "$dependency:copy-dependencies" -DoutputDirectory=jars &&

@@ -7,7 +7,6 @@
 #  The servers are installed into .build/servers, and kept for the next run.
 #
 #  Tier: platforms
-#  Needs: python3-venv python3-dev
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit

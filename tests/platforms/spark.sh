@@ -10,23 +10,14 @@
 #  with it. The cluster is a master, and a worker that starts two executors for each application.
 #
 #  Tier: platforms
-#  Needs: root python3-venv default-jre-headless iproute2 procps
+#  Needs: root default-jdk-headless iproute2 procps
 
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh spark
+. tests/e2e/install.sh
 tools=$PWD/.build/spark
 python=$tools/bin/python
-modules=(pyspark pyarrow pyzmq msgpack)
-export PIP_DISABLE_PIP_VERSION_CHECK=1
-
-install_modules ()
-{
-    [ "$(cat "$tools/installed" 2> /dev/null)" != "${modules[*]}" ] || return 0
-    rm -rf "$tools"
-    "$PYTHON" -m venv "$tools" && "$python" -m pip install "${modules[@]}" &&
-        echo "${modules[*]}" > "$tools/installed"
-}
 
 start_cluster ()
 {
@@ -55,11 +46,9 @@ END
 }
 
 if [ $$ != 1 ]; then
-    {
-        install_modules &&
-            "$python" -m pip install --no-index --dry-run 'client/python[spark]' |
-            grep 'already satisfied: pyspark'
-    } > "$home/install.log" 2>&1 || fail 'the installation'
+    install_once with_pip "$tools" pyspark pyarrow pyzmq msgpack
+    "$python" -m pip install --no-index --dry-run 'client/python[spark]' 2>&1 | tee "$home/install.log" |
+        grep 'already satisfied: pyspark' > /dev/null || fail 'the extra of the package'
     rm -rf "$home"
     exec unshare --net --uts --pid --fork --kill-child --mount-proc bash tests/platforms/spark.sh
 fi
