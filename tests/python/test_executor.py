@@ -185,9 +185,9 @@ class Executing(scene.Scene):
 
     def test_an_error_of_an_unknown_class_has_its_name_and_its_text(self):
         program = ("import sys, stint\n"
+                   "sys.modules['shop'] = None  # cannot be imported\n"
                    "with stint.Executor('numbers') as executor:\n"
                    "    future = executor.submit(exec, 'import shop; shop.fail(\"NoStock\")')\n"
-                   "    sys.path = []\n"
                    "    print(repr(future.exception()))")
         ended = run(program)
         self.assertEqual(ended.stdout, b"NoStock('only 3 of pears are left')\n", ended.stderr)
