@@ -25,7 +25,6 @@ from stint._wire import protocol as wire
 from stint._worker.pipe import Codec
 
 _memory = _share.memory
-needs_memory = unittest.skipUnless(_memory, "this Python was built without memfd_create")
 SIZES = [0, 4096, 4097, 8191, 8192, 65536, 100_000, 1 << 20, (1 << 20) + 1]
 
 
@@ -42,7 +41,6 @@ def files():
     return len(os.listdir("/proc/self/fd"))
 
 
-@needs_memory
 class Pair(unittest.TestCase):
     """Both sides of a memory in one process."""
 
@@ -81,6 +79,17 @@ class Pair(unittest.TestCase):
         receiver.take(places[7], 4 << 20)
         self.assertEqual(sender.put(bytes(4 << 20)), places[7])
 
+    def test_a_python_without_memfd_create_has_memories_too(self):
+        program = ("import os, resource; vars(os).pop('memfd_create', None)\n"
+                   "from stint._wire.share import memory\n"
+                   "file = memory.create()\n"
+                   "print(bool(memory.use(file, True)), os.get_inheritable(file))\n"
+                   "resource.setrlimit(resource.RLIMIT_NOFILE, (3, 3))\n"
+                   "print(memory.create())")
+        ended = subprocess.run([sys.executable, "-c", program], capture_output=True,
+                               timeout=TIMEOUT)
+        self.assertEqual(ended.stdout, b"True False\nNone\n", ended.stderr)
+
     def test_a_program_with_many_descriptors_keeps_the_others(self):
         limit = resource.getrlimit(resource.RLIMIT_NOFILE)
         self.addCleanup(resource.setrlimit, resource.RLIMIT_NOFILE, limit)
@@ -99,7 +108,6 @@ class Pair(unittest.TestCase):
                 self.sides[1].take(place, size)
 
 
-@needs_memory
 class Channel(unittest.TestCase):
 
     def test_a_body_is_read_once_if_its_array_arrives_in_parts(self):
@@ -118,7 +126,6 @@ class Channel(unittest.TestCase):
                 child.close()
 
 
-@needs_memory
 class Shared(scene.Scene):
 
     def echo(self, group, options=""):

@@ -127,8 +127,7 @@ class Broker(scene.Scene):
                 for _ in range(12):
                     self.assertEqual(client.payload(client.push("off", body)), body)
                 self.assertEqual(client._run.connection.session().is_direct(), direct == "yes")
-                self.assertEqual("memfd:stint" in self.read_proc("maps"),
-                                 memory == "yes" and hasattr(os, "memfd_create"))
+                self.assertEqual("memfd:stint" in self.read_proc("maps"), memory == "yes")
 
 
 if __name__ == "__main__":

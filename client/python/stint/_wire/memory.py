@@ -17,9 +17,10 @@ import socket
 import struct
 import threading
 import weakref
-from fcntl import F_SEAL_GROW, F_SEAL_SEAL, F_SEAL_SHRINK
-from os import MFD_ALLOW_SEALING, MFD_CLOEXEC  # an ImportError where there is no such memory
 from typing import Optional
+
+from . import memfd  # an ImportError where there is no such memory
+from .memfd import F_ADD_SEALS, F_GET_SEALS, F_SEAL_GROW, F_SEAL_SEAL, F_SEAL_SHRINK
 
 HALF = 64 << 20  # bytes of a half, of which unused pages take no space
 HEAD = 64  # bytes in front of a payload, for its counter
@@ -150,11 +151,11 @@ def create(token: bytes = b"") -> Optional[int]:
         return None
     file = -1
     try:
-        file = os.memfd_create("stint", MFD_CLOEXEC | MFD_ALLOW_SEALING)
+        file = memfd.create("stint")
         if 0 <= resource.getrlimit(resource.RLIMIT_NOFILE)[0] < 8 * file:
             raise OSError(errno.EMFILE, "other connections may need the descriptors")
         os.ftruncate(file, 2 * HALF)
-        fcntl.fcntl(file, fcntl.F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL)
+        fcntl.fcntl(file, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL)
         os.pwrite(file, token, 0)
         return file
     except OSError:  # the system forbids it, or there are no more descriptors
@@ -166,7 +167,7 @@ def create(token: bytes = b"") -> Optional[int]:
 def use(file: int, first: bool, token: bytes = b"") -> Optional[Memory]:
     """Returns the memory with this descriptor, or None if it cannot be used. Borrows the file."""
     try:
-        fits = (fcntl.fcntl(file, fcntl.F_GET_SEALS) & F_SEAL_SHRINK
+        fits = (fcntl.fcntl(file, F_GET_SEALS) & F_SEAL_SHRINK
                 and os.fstat(file).st_size == 2 * HALF
                 and os.pread(file, len(token), 0) == token)
         return Memory(file, first) if fits else None
