@@ -17,7 +17,8 @@ is_before ()
 }
 
 #  Builds programs of a release, without optimization, into .build/released/RELEASE/.build/debug.
-#  Scripts that run at the same time share them: build RELEASE TARGET...
+#  The first release has an unused function that calls an undeclared one, which GCC 14 and later
+#  refuse. Scripts that run at the same time share the programs: build RELEASE TARGET...
 build ()
 {
     local old=.build/released/$1
@@ -25,7 +26,8 @@ build ()
     (
         flock 9
         [ -e "$old/unpacked" ] || { git archive "$1" | tar -x -C "$old" && touch "$old/unpacked"; }
-        env -u MAKELEVEL -u MAKEFLAGS make -r -C "$old" PACKAGES= MODE=debug CFLAGS=-g0 \
+        env -u MAKELEVEL -u MAKEFLAGS make -r -C "$old" PACKAGES= MODE=debug \
+            CFLAGS='-g0 -Wno-error=implicit-function-declaration' \
             CC="../../../tests/cache.sh ${CC:-cc}" PRECOMPILED= "${@:2}"
     ) 9> "$old.lock" > "$home/make.log" 2>&1 || fail "$1 cannot be built"
 }
