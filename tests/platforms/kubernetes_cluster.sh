@@ -236,7 +236,7 @@ pack_layer ()
     [ ! -e "$folder.tar" ] || return 0
     mapfile -t libraries < <(find "$folder" -type f \( -path '*/bin/*' -o -name '*.so' \) \
         -exec ldd {} + 2> /dev/null | grep -oP '/\S+(?= \(0x)' | sort -u)
-    add_files "$1" "${libraries[@]}"
+    add_files "$1" "${libraries[@]}" /etc/ld.so.cache  # for those outside of /usr/lib
     must tar -C "$folder" --mode a+rX -cf "$folder.tar" .
 }
 

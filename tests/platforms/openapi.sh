@@ -38,7 +38,7 @@ check_go ()
 
 check_java ()
 {
-    install_once with_maven "$tools/java" org.openapitools:openapi-generator-cli:7.29.0
+    install_once with_maven "$tools/java" org.openapitools:openapi-generator-cli:7.27.0
     java -jar "$tools"/java/*.jar generate -i ../openapi.json -g java --library okhttp-gson \
         -p useSingleRequestParameter=true &&
         "${maven[@]}" "$dependency:copy-dependencies" -DoutputDirectory=jars &&

@@ -12,7 +12,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 . tests/e2e/scene.sh servers
 . tests/e2e/install.sh
-tools=$PWD/.build/servers
+tools=$PWD/.build/servers python_version=$(< tests/platforms/servers/.python-version)
 python=$tools/bin/python
 export STINT_KEYS=$home/keys
 unset STINT_KEY_FILE
