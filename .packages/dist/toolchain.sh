@@ -19,5 +19,6 @@ unset CPPFLAGS CFLAGS CXXFLAGS LDFLAGS
 export CC="clang --target=$machine-linux-gnu --sysroot=$root"
 export CXX="clang++ --target=$machine-linux-gnu --sysroot=$root"
 export LDFLAGS='-fuse-ld=lld -s'
+export CMAKE_POLICY_VERSION_MINIMUM=3.5  # CMake 4 refuses projects that name an older version
 export PKG_CONFIG_SYSROOT_DIR=$root
 export PKG_CONFIG_LIBDIR=$root/usr/lib/$machine-linux-gnu/pkgconfig:$root/usr/lib/pkgconfig
