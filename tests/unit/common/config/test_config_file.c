@@ -322,7 +322,7 @@ Test (config_file, what_is_printed_loads_as_the_same_values)
         stint_config_t *config = fixture_new ();
         char liveness [32];
         snprintf (liveness, sizeof liveness, "--liveness=%zu", 1 + fixture_random (100));
-        FLAGS (config, false, words [0], words [1], words [2], liveness,
+        FLAGS (config, words [0], words [1], words [2], liveness,
                fixture_random (2) ? "--actions" : "--no-actions");
         cr_assert_eq (stint_config_faults (config), 0, "%s", fixture_faults (config));
 
