@@ -124,7 +124,7 @@ s_wait_and_print (command_call_t *call, command_awaited_t task, bool forever,
     stint_result_t result;
     int code = command_wait_for (call, &task, command_deadline (call, forever), &result);
     if (code == COMMAND_OPEN)
-        return s_fail_open (&task.id, task.key ? call->words : NULL, 1);
+        return s_fail_open ((uint64_t []){task.id}, task.key ? call->words : NULL, 1);
     map_return_t returned = {.call = call};
     if (code == COMMAND_OK && result.state == STINT_DONE) {
         code = map_return_store (&returned, result.result, result.number, patterns);
