@@ -134,10 +134,8 @@ peers     rabbitmq-server  program  rabbitmq-server
 peers     beanstalkd       program  beanstalkd
 peers     python3-redis    python   redis
 bulk      postgresql       package  postgresql
-bulk      python3-venv     python   ensurepip
 functions redis-server     program  redis-server
 functions npm              program  npm
-functions python3-venv     python   ensurepip
 scripts   redis-server     program  redis-server
 scripts   python3-distributed python distributed
 scripts   python3-pandas   python   pandas

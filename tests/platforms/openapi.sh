@@ -5,8 +5,8 @@
 #    ONLY         only the checks that match this: go, java or schemathesis   (all)
 #    EXAMPLES     requests of Schemathesis for each call                      (30)
 #
-#  The tools are installed into .build/openapi, and kept for the next run. Go comes from conda-forge,
-#  because that of Debian 12 is too old for oapi-codegen.
+#  The tools are installed into .build/openapi, and kept for the next run. Go must be in PATH;
+#  that of Debian 12 is too old for oapi-codegen.
 #
 #  Tier: platforms
 #  Needs: curl default-jdk-headless maven
