@@ -150,6 +150,18 @@ rig_seal (rig_t *self)
 }
 
 void
+rig_compact (rig_t *self)
+{
+    uint32_t client = rig_open (self);
+    uint64_t block = self->sealed;
+    self->slack = 0;
+    journal_set_slack (core_journal (self->core), 0);
+    for (uint64_t count = 0; count < 2000 && self->trimmed < block; count++)
+        rig_set (self, client, "bread", "backoff", count + 1);
+    rig_check (self->trimmed >= block, "block %lu was not deleted", block);
+}
+
+void
 rig_import (rig_t *self, uint64_t number, stint_bytes_t block)
 {
     journal_header_t header;

@@ -98,6 +98,9 @@ void rig_commit (rig_t *self, uint64_t number);
 //  and replays the others into a new core, which must have the digest of the last block.
 void rig_crash (rig_t *self, uint64_t number);
 
+//  Changes a setting of the group "bread" until compaction has deleted all present blocks.
+void rig_compact (rig_t *self);
+
 //  Appends a block written by another broker, before the rig has written its own first one,
 //  and sets the time of the block. rig_crash replays it.
 void rig_import (rig_t *self, uint64_t number, stint_bytes_t block);

@@ -223,6 +223,17 @@ core_batch (core_t *core, const right_t *asker, int64_t now, stint_bytes_t group
     return batches_find (&core->batches, record.batch);
 }
 
+//  Creates a batch for a client. It skips a number with which the name would make the batch
+//  that of a step, because a client could then delay the tasks of other keys.
+
+static uint32_t
+s_create (core_t *core, const right_t *asker, int64_t now, const stint_message_t *message)
+{
+    if (batch_parent_in_name (message->name, core->batches.next_id))
+        core->batches.next_id++;
+    return core_batch (core, asker, now, message->group, message->name);
+}
+
 void
 core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *out)
 {
@@ -258,7 +269,7 @@ core_on_batch (core_t *core, int64_t now, stint_message_t *message, effects_t *o
         slot = 0;
     }
     if (!slot)
-        slot = core_batch (core, out->asker, now, message->group, message->name);
+        slot = s_create (core, out->asker, now, message);
     if (!slot) {
         bool groups = !groups_find (&core->groups, message->group)
                       && core->groups.groups.count >= core->limits.groups;

@@ -4,6 +4,7 @@
 #include "broker/core/state/batch.h"
 
 #include "broker/core/journal/word.h"
+#include "common/text/stint_text.h"
 
 void
 batches_init (batches_t *self, uint32_t capacity, uint64_t salt)
@@ -50,6 +51,22 @@ batches_ensure (batches_t *self, uint64_t id)
     return slot;
 }
 
+uint64_t
+batch_parent_in_name (stint_bytes_t name, uint64_t id)
+{
+    size_t task_end = 0, batch_start = name.size;
+    while (task_end < name.size && name.data [task_end] != '.')
+        task_end++;
+    while (batch_start > task_end && name.data [batch_start - 1] != '.')
+        batch_start--;
+    uint64_t task, batch;
+    bool fits =
+        batch_start > task_end + 1
+        && stint_text_number ((stint_bytes_t){name.data, task_end}, INT64_MAX, &task)
+        && stint_text_number (stint_text_skip (name, batch_start), INT64_MAX, &batch);
+    return fits && batch == id ? task : 0;
+}
+
 void
 batches_name (batches_t *self, uint32_t slot, uint32_t group, stint_bytes_t name)
 {
@@ -58,6 +75,7 @@ batches_name (batches_t *self, uint32_t slot, uint32_t group, stint_bytes_t name
         return;
     word_copy (batch->name, sizeof batch->name, name);
     batch->group = group;
+    batch->parent = batch_parent_in_name (name, batch->id);
     batch->key = word_key (self->salt, group, name);
     batch_names_put (&self->names, self->batches.pool, slot);
 }

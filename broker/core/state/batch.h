@@ -136,8 +136,13 @@ uint32_t batches_find_name (const batches_t *self, uint32_t group, stint_bytes_t
 
 //  Returns the slot of the batch with a number, and creates the batch if necessary.
 uint32_t batches_ensure (batches_t *self, uint64_t id);
-//  Sets the name and group of a batch.
+//  Sets the name and group of a batch, and the parent that its name implies.
 void batches_name (batches_t *self, uint32_t slot, uint32_t group, stint_bytes_t name);
+
+//  Returns TASK if a name has the form TASK.STEP.BATCH and BATCH is `id`, or else 0. Only a
+//  step gets such a batch. Its name is the durable link to the parent, because the step may
+//  be deleted while the programs of its children still run.
+uint64_t batch_parent_in_name (stint_bytes_t name, uint64_t id);
 
 //  batches_hold adds tasks with numbers in a row; batches_remove deletes an empty batch.
 void batches_hold (batches_t *self, uint32_t slot, uint64_t first, uint32_t count);

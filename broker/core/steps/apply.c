@@ -90,9 +90,6 @@ apply_step (core_t *core, const record_step_t *record)
     s_count (core, entry, entry->bytes - before);
     if (record->taken)
         s_take (core, steps_message_at (steps, record->id, record->taken));
-    uint32_t batch = batches_find (&core->batches, record->batch);
-    if (batch)
-        row_batch (core, batch)->parent = record->id;
     uint32_t task = tasks_find (&core->tasks, record->id);
     if (task)
         apply_steps_join (core, task);

@@ -150,20 +150,6 @@ children_cancel_all (core_t *core, uint64_t task, size_t more)
         children_cancel (core, &pool [slot], 0);
 }
 
-//  Notes again which batches belong to the steps of a task: during a recovery, the record
-//  of a batch may follow that of its step.
-
-static void
-s_children_recall (core_t *core, const step_task_t *entry)
-{
-    const step_t *pool = core->steps.steps.pool;
-    for (uint32_t slot = entry->open.head; slot; slot = pool [slot].node.next) {
-        uint32_t batch = children_batch (core, &pool [slot]);
-        if (batch)
-            row_batch (core, batch)->parent = entry->id;
-    }
-}
-
 //  ---------------------------------------------------------------------------------
 //  Counts of waiting tasks
 
@@ -356,7 +342,6 @@ wait_recovered (core_t *core, int64_t now)
         const task_t *task = row_task (core, slot);
         if (!slot)
             continue;
-        s_children_recall (core, &tasks->pool [entry]);
         if (wait_holds (core, slot)
             || (task->state == STINT_DELAYED && task->until == STEPS_NEVER))
             wait_renew (core, now, slot);

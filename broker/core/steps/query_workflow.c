@@ -7,7 +7,6 @@
 #include "broker/core/policy/scope.h"
 #include "broker/core/query/query_write.h"
 #include "broker/core/state/task_meta.h"
-#include "broker/core/steps/policy_settle.h"
 #include "common/proto/stint_reason.h"
 #include "common/text/stint_text.h"
 
@@ -65,24 +64,6 @@ query_children (core_t *core, const right_t *asker, uint64_t batch)
         query_number (&core->state, FIELD_CHILDREN, batch);
 }
 
-//  Returns the task whose step has created a batch, or 0. After the outcome of the step, a
-//  recovery finds that task only in the name of the batch, which is TASK.STEP.BATCH.
-
-static uint64_t
-s_parent_of (const batch_t *batch)
-{
-    if (batch->parent)
-        return batch->parent;
-    uint64_t task, number;
-    stint_bytes_t rest = stint_bytes_of (batch->name);
-    stint_bytes_t first = step_split (&rest, '.'), last = {NULL, 0};
-    for (step_split (&rest, '.'); rest.size > 0;)
-        last = step_split (&rest, '.');
-    bool fits = last.size > 0 && stint_text_number (first, INT64_MAX, &task)
-                && stint_text_number (last, INT64_MAX, &number) && number == batch->id;
-    return fits ? task : 0;
-}
-
 //  Returns the name of the step in the last error of a task, or no bytes.
 
 static stint_bytes_t
@@ -130,7 +111,7 @@ s_write_failed_step (core_t *core, const task_t *task)
 void
 query_workflow (core_t *core, const right_t *asker, const task_t *task)
 {
-    uint64_t parent = task->batch ? s_parent_of (row_batch (core, task->batch)) : 0;
+    uint64_t parent = row_batch (core, task->batch)->parent;
     if (parent && query_sees_task (core, asker, tasks_find (&core->tasks, parent)))
         query_number (&core->state, FIELD_PARENT, parent);
     if (task->tried && task->state != STINT_DONE)

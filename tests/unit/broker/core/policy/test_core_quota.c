@@ -276,21 +276,6 @@ s_skip_a_dependent (void)
     cr_assert_eq (rig_task (s_scene.rig, 8)->state, STINT_CANCELLED);
 }
 
-//  Writes to the journal until all its present blocks are copied forward and trimmed.
-
-static void
-s_compact (void)
-{
-    rig_t *rig = s_scene.rig;
-    uint32_t client = rig_open (rig);
-    uint64_t block = rig->sealed;
-    rig->slack = 0;
-    journal_set_slack (core_journal (rig->core), 0);
-    for (uint64_t count = 0; count < 2000 && rig->trimmed < block; count++)
-        rig_set (rig, client, "bread", "backoff", count + 1);
-    cr_assert_geq (rig->trimmed, block);
-}
-
 Test (core_quota, a_restart_does_not_retry_a_dependent_that_found_no_room)
 {
     rig_t *rig = s_scene.rig;
@@ -300,7 +285,7 @@ Test (core_quota, a_restart_does_not_retry_a_dependent_that_found_no_room)
         rig_crash (rig, rig->sealed);
         s_connect ();
         cr_assert_eq (rig_task (rig, 8)->state, STINT_CANCELLED);
-        s_compact ();
+        rig_compact (rig);
     }
     EXPECT (s_change (STP_DROP, 8), "ACCEPTED");
 }

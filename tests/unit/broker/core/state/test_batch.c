@@ -167,3 +167,16 @@ Test (batch, counts_what_has_ended)
     s_batches.batches.pool [batch].cancelled = 1;
     cr_assert_eq (batch_ended (&s_batches.batches.pool [batch]), 6);
 }
+
+Test (batch, only_a_name_that_ends_with_its_number_implies_a_parent)
+{
+    static const struct {
+        const char *name;  //  Name of batch 5
+        uint64_t parent;   //  Task that it implies
+    } cases [] = {{"17.pages.5", 17}, {"17.a.b.5", 17}, {"17.3.5", 17}, {"17.pages.6", 0},
+                  {"17.pages.", 0},   {"17.5", 0},      {"5", 0},       {".pages.5", 0},
+                  {"v17.pages.5", 0}, {"", 0}};
+    for (size_t index = 0; index < sizeof cases / sizeof *cases; index++)
+        cr_assert_eq (batch_parent_in_name (stint_bytes_of (cases [index].name), 5),
+                      cases [index].parent, "%s", cases [index].name);
+}

@@ -128,26 +128,27 @@ s_change_parent (stp_command_t command)
     step_scene_accepted (&s_it);
 }
 
-//  Gives the result of the step while the program of its child runs, and restarts the
-//  broker. Returns true if the parent waits for that program when its worker is back.
+//  Lets a new worker begin task 2, the child of task 1. Returns the attempt.
+
+static stint_item_t
+s_begin_child (void)
+{
+    s_wait_for_child ();
+    uint32_t baker = rig_open (s_it.rig);
+    rig_ready (s_it.rig, baker, 8, "cake", 1);
+    return (stint_item_t){.id = 2, .fence = rig_given (s_it.rig, baker, 2)};
+}
+
+//  Compacts the journal and restarts the broker. Returns true if task 1 waits for an
+//  attempt of task 2 when its worker is back.
 
 static bool
-s_waits_after_give (bool cancels, bool retries)
+s_waits_after_restart (stint_item_t attempt)
 {
     rig_t *rig = s_it.rig;
-    s_wait_for_child ();
-    uint32_t baker = rig_open (rig);
-    rig_ready (rig, baker, 8, "cake", 1);
-    stint_item_t attempt = {.id = 2, .fence = rig_given (rig, baker, 2)};
-    if (cancels)
-        s_change_parent (STP_CANCEL);
-    step_scene_say (&s_it,
-                    (step_scene_ask_t){.what = "give", .name = "pages", .value = "7"});
-    step_scene_accepted (&s_it);
-    if (retries)
-        s_change_parent (STP_RETRY);
+    rig_compact (rig);
     rig_crash (rig, rig->durable);
-    baker = rig_open (rig);
+    uint32_t baker = rig_open (rig);
     rig_begin_ready (rig, 8, "cake", 1);
     rig_list (rig);
     rig_item (rig, STP_READY, &attempt);
@@ -155,6 +156,23 @@ s_waits_after_give (bool cancels, bool retries)
     rig_turn (rig);
     cr_assert (revoke_find (rig->core, 2));
     return revoke_find (rig->core, 1);
+}
+
+//  Gives the result of the step while the program of its child runs. Returns true if the
+//  parent waits for that program after a restart.
+
+static bool
+s_waits_after_give (bool cancels, bool retries)
+{
+    stint_item_t attempt = s_begin_child ();
+    if (cancels)
+        s_change_parent (STP_CANCEL);
+    step_scene_say (&s_it,
+                    (step_scene_ask_t){.what = "give", .name = "pages", .value = "7"});
+    step_scene_accepted (&s_it);
+    if (retries)
+        s_change_parent (STP_RETRY);
+    return s_waits_after_restart (attempt);
 }
 
 Test (core_children, a_cancelled_parent_waits_for_the_child_of_a_given_step)
@@ -170,6 +188,34 @@ Test (core_children, a_retried_parent_waits_for_the_child_of_a_given_step)
 Test (core_children, a_parent_that_goes_on_does_not_wait_for_the_child_of_a_given_step)
 {
     cr_assert_not (s_waits_after_give (false, false));
+}
+
+Test (core_children, a_retried_parent_waits_for_the_child_of_a_deleted_step)
+{
+    stint_item_t attempt = s_begin_child ();
+    s_change_parent (STP_CANCEL);
+    rig_pass (s_it.rig, 1);
+    rig_begin (s_it.rig, STP_RETRY);
+    rig_number (s_it.rig, 'r', 9);
+    rig_number (s_it.rig, 'i', 1);
+    rig_text (s_it.rig, 'n', "pages");
+    rig_send (s_it.rig, s_it.client);
+    rig_turn (s_it.rig);
+    step_scene_accepted (&s_it);
+    cr_assert_not (steps_find (&s_it.rig->core->steps, 1, stint_bytes_of ("pages")));
+    cr_assert (s_waits_after_restart (attempt));
+}
+
+Test (core_children, a_client_cannot_give_its_batch_a_parent_by_its_name)
+{
+    const batches_t *batches = &s_it.rig->core->batches;
+    snprintf (s_name, sizeof s_name, "1.pages.%lu", batches->next_id);
+    uint64_t batch = s_batch ("").batch;
+    cr_assert_eq (s_batch ("").batch, batch);
+    const batch_t *row = row_batch (s_it.rig->core, batches_find (batches, batch));
+    cr_assert_str_eq (row->name, s_name);
+    cr_assert_eq (row->parent, 0);
+    cr_assert_eq (batch_parent_in_name (stint_bytes_of (s_name), batch), 0);
 }
 
 Test (core_children, a_retried_parent_watches_its_failed_children_again)

@@ -194,9 +194,8 @@ Test (query_workflow, parent_and_children_stay_linked_for_those_who_may_see_them
     s_say ("end", "pages");
     cr_assert_not (answer_has_number (s_first_step (&baker), FIELD_CHILDREN));
     s_succeed ();
-    core_t *core = s_it.rig->core;
-    row_batch (core, batches_find (&core->batches, batch))->parent =
-        0;  //  As after compaction
+    rig_compact (s_it.rig);
+    step_scene_crash (&s_it);
     cr_assert_eq (answer_number (s_first_step (NULL), FIELD_CHILDREN), batch);
     cr_assert_eq (s_field (2, FIELD_PARENT), 1);
     cr_assert_not (answer_has_number (s_first_step (&baker), FIELD_CHILDREN));
