@@ -9,6 +9,8 @@
 
 #include "broker/core/policy/revoke.h"
 
+#include <stdlib.h>
+
 #define PROGRAMS 32  //  Most cancelled programs that are known
 
 //  A cancelled attempt whose end the core has not heard of.
@@ -85,6 +87,30 @@ s_was_full (const sim_t *self, uint64_t fence)
     return attempts->count + overdue >= attempts->capacity;
 }
 
+//  Returns the task that has pushed a child, also if it has abandoned the child; or null.
+
+static const task_t *
+s_above (const sim_t *self, const task_t *child)
+{
+    const batch_t *batch = &self->broker.core->batches.batches.pool [child->batch];
+    uint64_t id = strtoull (batch->name, NULL, 10);
+    return id ? sim_task (self, id) : NULL;
+}
+
+//  Checks that an attempt counts for all tasks above it. Any of them may fail later.
+
+static void
+s_audit_above (sim_t *self, const s_program_t *program)
+{
+    const core_t *core = self->broker.core;
+    if (!revoked_attempts_find (&core->revoked.attempts, program->fence))
+        return;
+    for (const uint64_t *id = program->tasks; *id; id++)
+        sim_audit (self, revoke_runs (core, after_key (*id, false)), "S21",
+                   "a clean-up of task %lu would not wait for the program of task %lu", *id,
+                   program->tasks [0]);
+}
+
 void
 sim_clean_up_revoked (sim_t *self, const reply_t *reply)
 {
@@ -93,8 +119,9 @@ sim_clean_up_revoked (sim_t *self, const reply_t *reply)
         return;
     s_program_t *program = &s_programs [s_count++];
     *program = (s_program_t){.fence = reply->fence};
-    for (uint64_t *id = program->tasks; task; task = sim_children_parent (self, task))
-        *id++ = task->id;
+    for (int level = 0; task && level <= STEPS_DEPTH; task = s_above (self, task))
+        program->tasks [level++] = task->id;
+    s_audit_above (self, program);
     s_expect (self, program, reply->session);
     if (self->plan.programs && self->plan.faults [SIM_CRASH] && !self->calm
         && sim_random (&self->chance, 4) == 0)
@@ -135,6 +162,18 @@ s_is_over (const sim_t *self, const task_t *task, const s_program_t *program,
                || (task->fence == program->fence && task->state == STINT_READY));
 }
 
+//  A restarted broker finds no task above a deleted one (PROTOCOL.md, "Cancelled
+//  attempts").
+
+static void
+s_forget_deleted (const sim_t *self, s_program_t *program)
+{
+    uint64_t *id = program->tasks;
+    while (*id && sim_task (self, *id))
+        id++;
+    *id = 0;
+}
+
 //  A worker that reconnects names the program again. After a restart, this counts only
 //  while the broker waits for its workers (PROTOCOL.md, "Restart of the broker") and has
 //  room for the attempt, and with a key only while it may serve the group (PROTOCOL.md,
@@ -152,9 +191,12 @@ s_hear_ready (sim_t *self, const sim_message_t *message, uint32_t session,
     bool counts = program->unknown ? core->awaiting && fits : s_runs (self, program);
     if (program->session == session && message->sequence == 0)
         program->number = 0;
-    if (counts && s_names (message, program) && reply && reply->command == STP_ACCEPTED
-        && !self->before.right && task && s_is_over (self, task, program, session))
-        s_expect (self, program, session);
+    if (!counts || !s_names (message, program) || !reply || reply->command != STP_ACCEPTED
+        || self->before.right || !task || !s_is_over (self, task, program, session))
+        return;
+    if (program->unknown)
+        s_forget_deleted (self, program);
+    s_expect (self, program, session);
 }
 
 //  Checks that the broker no longer waits for a worker that has reported the end of its

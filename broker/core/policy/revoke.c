@@ -20,29 +20,19 @@ revoke_clear (revoked_t *self)
     revoked_keys_clear (&self->keys);
 }
 
-//  Counts an attempt for a task or batch, and returns the key.
+//  Counts an attempt for a task or batch, and returns the key. If that has abandoned the
+//  attempt, `pushed_at` is when the abandoned child was pushed; otherwise it is 0.
 
 static uint64_t
-s_count (revoked_t *self, uint64_t key)
+s_count (revoked_t *self, uint64_t key, int64_t pushed_at)
 {
     uint32_t slot = revoked_keys_find (&self->keys, key);
-    self->keys.pool [slot ? slot : revoked_keys_add (&self->keys, key)].count++;
+    revoked_key_t *row =
+        &self->keys.pool [slot ? slot : revoked_keys_add (&self->keys, key)];
+    row->count++;
+    if (pushed_at && (row->abandoned++ == 0 || pushed_at < row->pushed_at))
+        row->pushed_at = pushed_at;
     return key;
-}
-
-//  Returns the slot of the task that waits for the program of a child, or 0. A user may
-//  have given or deleted the child's step before the broker learns of the program. The
-//  parent then still waits if it has failed, or was retried without the child.
-
-static uint32_t
-s_parent (const core_t *core, const task_t *child)
-{
-    uint64_t id = row_batch (core, child->batch)->parent;
-    uint32_t slot = id ? tasks_find (&core->tasks, id) : 0;
-    const task_t *parent = row_task (core, slot);
-    bool retried = task_ended (child->state) && parent->at > child->at;
-    bool failed = task_ended (parent->state) && parent->state != STINT_DONE;
-    return failed || retried ? slot : children_parent (core, child->batch);
 }
 
 static uint32_t
@@ -50,14 +40,21 @@ s_add (core_t *core, int64_t now, uint32_t task, uint64_t fence)
 {
     revoked_t *self = &core->revoked;
     uint32_t slot = revoked_attempts_add (&self->attempts, fence);
-    self->attempts.pool [slot].since = now;
-    uint64_t *keys = self->attempts.pool [slot].keys;
+    revoked_attempt_t *attempt = &self->attempts.pool [slot];
+    attempt->since = now;
+    uint64_t *keys = attempt->keys;
+    int64_t pushed_at = 0;
     for (int level = 0; task && level <= STEPS_DEPTH; level++) {
         const task_t *row = row_task (core, task);
-        *keys++ = s_count (self, after_key (row->id, false));
+        const batch_t *batch = row_batch (core, row->batch);
+        *keys++ = s_count (self, after_key (row->id, false), pushed_at);
         if (row->batch)
-            *keys++ = s_count (self, after_key (row_batch (core, row->batch)->id, true));
-        task = s_parent (core, row);
+            *keys++ = s_count (self, after_key (batch->id, true), pushed_at);
+        if (!pushed_at)
+            attempt->needed = (uint32_t) (keys - attempt->keys);
+        if (!pushed_at && !children_parent (core, row->batch))
+            pushed_at = row->at;
+        task = batch->parent ? tasks_find (&core->tasks, batch->parent) : 0;
     }
     return slot;
 }
@@ -79,9 +76,10 @@ s_remove (core_t *core, uint32_t slot)
 {
     revoked_t *self = &core->revoked;
     s_assign (core, &self->attempts.pool [slot], 0);
-    const uint64_t *keys = self->attempts.pool [slot].keys;
-    for (int index = 0; index < REVOKED_KEYS && keys [index]; index++) {
-        uint32_t key = revoked_keys_find (&self->keys, keys [index]);
+    const revoked_attempt_t *attempt = &self->attempts.pool [slot];
+    for (uint32_t index = 0; index < REVOKED_KEYS && attempt->keys [index]; index++) {
+        uint32_t key = revoked_keys_find (&self->keys, attempt->keys [index]);
+        self->keys.pool [key].abandoned -= index >= attempt->needed;
         if (--self->keys.pool [key].count == 0)
             revoked_keys_remove (&self->keys, key);
     }
@@ -184,6 +182,22 @@ revoke_sweep (core_t *core, int64_t now)
 //  ---------------------------------------------------------------------------------
 //  Waits for old programs
 
+//  Returns true when a task waits for an old program. It goes on beside the children that
+//  it has abandoned, until it fails or is retried.
+
+static bool
+s_waits (const core_t *core, const task_t *task)
+{
+    const revoked_keys_t *keys = &core->revoked.keys;
+    uint32_t slot = keys->count > 0 && task->id
+                        ? revoked_keys_find (keys, after_key (task->id, false))
+                        : 0;
+    const revoked_key_t *key = &keys->pool [slot];
+    if (!slot || key->count > key->abandoned)
+        return slot != 0;
+    return task_ended (task->state) ? task->state != STINT_DONE : task->at > key->pushed_at;
+}
+
 //  A new broker knows the old programs only when the workers have reconnected. An attempt
 //  that has recorded a step has waited for them before.
 
@@ -191,7 +205,7 @@ bool
 revoke_holds_steps (const core_t *core, const task_t *task)
 {
     const steps_t *steps = &core->steps;
-    return revoke_runs (core, after_key (task->id, false))
+    return s_waits (core, task)
            || (core->roster.awaited > 0
                && steps_row (steps, steps_last (steps, task->id))->fence != task->fence);
 }
@@ -201,7 +215,7 @@ revoke_find (const core_t *core, uint64_t task)
 {
     const revoked_attempts_t *attempts = &core->revoked.attempts;
     uint64_t key = after_key (task, false);
-    if (!revoke_runs (core, key))
+    if (!s_waits (core, row_task (core, tasks_find (&core->tasks, task))))
         return NULL;
     for (uint32_t slot = 1; slot <= attempts->used; slot++) {
         const revoked_attempt_t *attempt = &attempts->pool [slot];
@@ -234,7 +248,7 @@ revoke_oldest (const core_t *core, uint32_t session)
     return oldest;
 }
 
-//  Returns true when an attempt works for an unfinished task, or for a dependency.
+//  Returns true when an unfinished task or a dependency waits for an attempt.
 
 static bool
 s_is_awaited (const core_t *core, const revoked_attempt_t *attempt)
@@ -242,7 +256,8 @@ s_is_awaited (const core_t *core, const revoked_attempt_t *attempt)
     for (int index = 0; index < REVOKED_KEYS && attempt->keys [index]; index++) {
         uint64_t key = attempt->keys [index];
         uint32_t task = key & 1 ? 0 : tasks_find (&core->tasks, key >> 1);
-        if ((task && !task_ended (row_task (core, task)->state))
+        const task_t *row = row_task (core, task);
+        if ((task && !task_ended (row->state) && s_waits (core, row))
             || (core->depends.held.head && depends_source (&core->depends, key)))
             return true;
     }

@@ -51,7 +51,7 @@ revoke_runs (const core_t *core, uint64_t key)
 bool revoke_holds_steps (const core_t *core, const task_t *task);
 
 //  Returns an attempt of the task with this number, or of its children, whose program may
-//  still run; or null.
+//  still run; or null, also if the task does not wait for these programs.
 const revoked_attempt_t *revoke_find (const core_t *core, uint64_t task);
 
 //  Returns true if a worker has still to report the end of an attempt.

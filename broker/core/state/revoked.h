@@ -2,6 +2,10 @@
 //  SPDX-License-Identifier: MPL-2.0
 //
 //  Nothing of this is durable. After a restart, workers name such attempts in READY again.
+//
+//  A task has abandoned a child if no step owns the child's batch any more: the child has
+//  lost a race, or its step was given a result or deleted. The tasks above the task have
+//  then abandoned that child, too.
 
 #ifndef BROKER_REVOKED_H
 #define BROKER_REVOKED_H
@@ -18,11 +22,14 @@ typedef struct {
     int64_t since;                 //  When this broker learned of it
     int64_t until;                 //  When it counts as ended, if `session` is 0
     uint32_t session;              //  Worker that will report its end; 0: none will
+    uint32_t needed;               //  Number of its first keys that have not abandoned it
 } revoked_attempt_t;
 
 typedef struct {
-    uint64_t key;    //  A task or batch; 0 when the slot is free
-    uint32_t count;  //  Revoked attempts that work for it
+    uint64_t key;        //  A task or batch; 0 when the slot is free
+    uint32_t count;      //  Revoked attempts that work for it
+    uint32_t abandoned;  //  Those of them that it has abandoned
+    int64_t pushed_at;   //  When the first abandoned child was pushed or retried
 } revoked_key_t;
 
 STINT_GROWING_TABLE_DEFINE (revoked_attempts, revoked_attempt_t, fence, stint_index_mix);

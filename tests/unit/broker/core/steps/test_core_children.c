@@ -206,6 +206,66 @@ Test (core_children, a_retried_parent_waits_for_the_child_of_a_deleted_step)
     cr_assert (s_waits_after_restart (attempt));
 }
 
+//  Gives the result of the step while the program of its child runs, and lets the parent go
+//  on beside that program.
+
+static void
+s_abandon_child (void)
+{
+    s_begin_child ();
+    rig_pass (s_it.rig, 1);
+    step_scene_say (&s_it,
+                    (step_scene_ask_t){.what = "give", .name = "pages", .value = "7"});
+    step_scene_accepted (&s_it);
+    rig_ask (s_it.rig, s_it.client, STP_RETRY, "i", 1, 0, 0);
+    step_scene_accepted (&s_it);
+    s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
+    cr_assert (revoke_find (s_it.rig->core, 2));
+    step_scene_enter (&s_it, "index", 5);
+    step_scene_record (&s_it, "index", 5, "made");
+}
+
+Test (core_children, a_clean_up_waits_for_a_child_that_was_abandoned_before_the_failure)
+{
+    rig_t *rig = s_it.rig;
+    s_abandon_child ();
+    rig_begin (rig, STP_PUSH);
+    rig_number (rig, 'r', 9);
+    rig_text (rig, 'g', "bread");
+    rig_number (rig, 'p', 99);
+    rig_number (rig, 's', 1);
+    stint_wire_field (&rig->header, 'q');
+    stint_write_map (&rig->header, 2);
+    stint_write_text (&rig->header, "after");
+    stint_write_array (&rig->header, 1);
+    stint_write_number (&rig->header, 1);
+    stint_write_text (&rig->header, "when");
+    stint_write_text (&rig->header, "failure");
+    rig_list (rig);
+    rig_item (rig, STP_PUSH, &(stint_item_t){.body = stint_bytes_of ("sweep")});
+    rig_send (rig, s_it.client);
+    rig_turn (rig);
+    step_scene_accepted (&s_it);
+    rig_result (rig, s_it.worker, 1, s_it.fence, 3, "refused", 0);
+    cr_assert_eq (rig_task (rig, 1)->state, STINT_DEAD);
+    step_scene_pass (&s_it, REVOKE_MS / 2);
+    cr_assert_eq (rig_task (rig, 3)->state, STINT_BLOCKED);
+    step_scene_pass (&s_it, REVOKE_MS);
+    rig_given (rig, s_it.worker, 3);
+}
+
+Test (core_children, a_retry_waits_for_a_child_that_was_abandoned_before_the_failure)
+{
+    s_abandon_child ();
+    rig_result (s_it.rig, s_it.worker, 1, s_it.fence, 3, "refused", 0);
+    s_change_parent (STP_RETRY);
+    s_it.fence = rig_given (s_it.rig, s_it.worker, 1);
+    s_say ("begin");
+    cr_assert (rig_hear (s_it.rig, s_it.client, STP_FULL));
+    step_scene_pass (&s_it, 2 * REVOKE_MS);
+    step_scene_enter (&s_it, "mail", 6);
+}
+
 Test (core_children, a_client_cannot_give_its_batch_a_parent_by_its_name)
 {
     const batches_t *batches = &s_it.rig->core->batches;
