@@ -64,6 +64,7 @@ s_own_batch (core_t *core, const step_ask_t *ask, effects_t *out)
 }
 
 //  Creates the batch "TASK.STEP.BATCH". Returns its slot, or 0 when a table is full.
+//  The form of the name must not change: batch_parent_in_name reads the parent from it.
 
 static uint32_t
 s_create (core_t *core, const right_t *asker, int64_t now, const step_ask_t *ask)
