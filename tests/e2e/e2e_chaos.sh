@@ -306,6 +306,23 @@ part_net ()
     export STINT_BROKER=$listen
 }
 
+all_batches_are_open ()
+{
+    [ "$(stint --json batch list chaos | grep -c '"name"')" -eq ${#clients[@]} ]
+}
+
+#  A request with one changed bit is valid if it names another batch, and without keys the
+#  broker must obey it. The checked clients have the batches 1 to 3, so this function uses up
+#  the numbers to 23: those from 24 to 31 differ from theirs in at least two bits.
+skip_similar_batches ()
+{
+    local number
+    await 'each client has opened its batch' all_batches_are_open
+    for number in {4..23}; do
+        stint -q batch set "unused/$number" labels=unused || fail "batch $number cannot be created"
+    done
+}
+
 #  Corrupts bytes on a line without keys, where TCP does not detect it. The client and the
 #  worker on this connection may fail, but the broker and all other programs must not be
 #  affected. A second proxy corrupts only the connection of this client and this worker;
@@ -314,6 +331,7 @@ part_noise ()
 {
     local port=${listen##*:} noise line
     line=tcp://127.0.0.1:$((port + 2))
+    skip_similar_batches
     mkdir -p "$home/noise"
     mkfifo "$home/noise/tells" "$home/noise/hears"
     chaos_proxy $((port + 2)) "$port" < "$home/noise/tells" > "$home/noise/hears" &
