@@ -34,7 +34,7 @@ start_worker mail --slots 2 --exec \
 start_worker slow --exec 'echo first line; exec sleep 1000'
 start_worker drained --exec cat
 start_worker report --exec cat
-start_worker nightly --exec 'cat > /dev/null; printf "reading /home\ncopied 812 files\n" >&2'
+start_worker archive --exec 'cat > /dev/null; printf "reading /home\ncopied 812 files\n" >&2'
 start_worker shell --slots 2 --exec 'bash -s'
 begin_watched lock stint lock deploy -- tail -f --pid $$ /dev/null
 ask group set mail max_attempts=1 || fail 'no group is made'

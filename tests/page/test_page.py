@@ -804,13 +804,14 @@ class Page(unittest.TestCase):
     def test_three_clicks_lead_to_the_log_of_a_successful_call(self):
         calls = [{"function": "backup", "args": ["/home"], "kwargs": {"level": 1}},
                  {"function": "vacuum", "args": ["orders"]}]
-        task, other = (command("push", "nightly", json.dumps(call))[0]["task"] for call in calls)
+        #  The overview lists only 20 groups, and idle ones by name, so this name must come early
+        task, other = (command("push", "archive", json.dumps(call))[0]["task"] for call in calls)
         command("wait", task, other)
         for width in 1400, 390:
             self.browser.look(width, "light")
             self.visit()
             for at, (place, text, then) in enumerate([
-                    ("table[aria-label='Groups'] a", "nightly", "Mean duration"),
+                    ("table[aria-label='Groups'] a", "archive", "Mean duration"),
                     ("table[aria-label='Functions'] a", "backup", 'backup("/home", level=1)'),
                     ("table[aria-label='Tasks'] a", str(task), "copied 812 files")]):
                 self.click(place, text)
@@ -823,7 +824,7 @@ class Page(unittest.TestCase):
         self.click("main button", "Push again")
         self.click("dialog button", "Push")
         self.sees("main h1", f"Task {other + 1}")
-        self.assertEqual(len(command("ls", "nightly", "--function", "backup", "--since", "1h")), 2)
+        self.assertEqual(len(command("ls", "archive", "--function", "backup", "--since", "1h")), 2)
 
     def test_charts_have_labelled_axes(self):
         self.visit()
