@@ -66,6 +66,8 @@ run_examples ()
     done
     begin_watched worker "$node" "$1/node_modules/.bin/stint-node" "$1/jobs.mjs" --slots 4
     workers+=("$last")
+    #  A client prints a warning if its group has no worker yet
+    await 'all workers are connected' says "^.[^{]*\"workers\":${#workers[@]}," stint --json status
     : > "$home/printed"
     for file in "$1"/client*.mjs; do
         timeout "$TEST_TIMEOUT" "$node" "$file" >> "$home/printed" 2>&1 ||

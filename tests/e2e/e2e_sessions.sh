@@ -104,6 +104,7 @@ same ()
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}/TIME/g' -e '/ runs next at /s/, in .*//' \
         -e 's/\b[0-9]+ (d [0-9]+ h|h [0-9]+ min|min [0-9]+ s)\b/SPAN/g' \
         -e '/^stint: (group "[a-z]*" waits|no task of this map runs now): /,+1d' \
+        -e '/^group "[a-z]*" waits: no worker serves the group/d' \
         -e '/^TIME warning broker\.stalled /d' \
         -e 's/\b[0-9]+(\.[0-9]+)? (us|ms|s|min|h|B|[kKM]i?B)\b/SPAN/g' \
         -e 's/\b([0-9a-f]{2}:){3}[0-9a-f]{2}\b/PRINT/g' \

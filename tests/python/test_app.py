@@ -324,6 +324,7 @@ class UnknownFunctions(scene.Scene):
         self.addCleanup(other.close)
         self.client.group.set("picky", put_off_max="1s")
         self.addCleanup(self.end, self.start_picky("picky", "wait"))
+        scene.until("picky has a worker", lambda: self.workers("picky"))
         call = other.named(name).push()
         self.addCleanup(call.cancel)
         with self.assertLogs("stint") as logs:

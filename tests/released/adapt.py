@@ -4,6 +4,7 @@ usage: adapt.py FOLDER
 
 It makes the tests ignore wording. An import of a private name that is gone fails only the tests
 that use the name, and not their whole file. Imports follow a private module that has moved.
+The examples for Node wait for their workers.
 """
 #  SPDX-License-Identifier: MPL-2.0
 import re
@@ -82,6 +83,14 @@ def adapt_node(path):
     shutil.copy(HERE / "any_wording.mjs", path.parent)
 
 
+def await_example_workers(script: Path) -> None:
+    """Since 0.4.0, a client warns if its group has no worker yet, which changes its output."""
+    present = (HERE.parent / "e2e/e2e_node.sh").read_text()
+    [wait] = re.findall(r"^ +await 'all workers are connected' .*\n", present, flags=re.M)
+    if not replace(script, r'^(?=    for file in "\$1"/client\*\.mjs; do$)', lambda _: wait):
+        sys.exit(f"{script}: the loop over the examples is not found")
+
+
 def main(tree):
     is_flat = (tree / "client/python/stint/_peer.py").exists()
     for folder in "python", "http", "sqs", "e2e":
@@ -91,6 +100,7 @@ def main(tree):
         adapt_node(path)
     for path in tree.glob("tests/node/*.mjs"):
         follow_node_moves(path)
+    await_example_workers(tree / "tests/e2e/e2e_node.sh")
 
 
 if __name__ == "__main__":

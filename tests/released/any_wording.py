@@ -3,8 +3,12 @@
 Wording is the message of an expected exception or warning, and any phrase that a test searches
 for in a text. Equality, classes of exceptions and single words are compared as before, and so is
 everything that a text must not contain.
+
+Since 0.4.0, a caller logs a warning if its group has no worker yet. The tests of earlier releases
+do not wait for their workers, so they do not get this warning.
 """
 #  SPDX-License-Identifier: MPL-2.0
+import logging
 import re
 from unittest import TestCase
 
@@ -34,6 +38,8 @@ def without_pattern(assertion):
     return lambda self, kind, _, *more, **named: assertion(self, kind, *more, **named)
 
 
+logging.getLogger("stint").addFilter(
+    lambda record: "waits: no worker serves the group" not in record.getMessage())
 TestCase.assertIn = assert_word_in
 TestCase.assertRegex = assert_word_matches
 TestCase.assertRaisesRegex = without_pattern(TestCase.assertRaises)
