@@ -21,6 +21,11 @@ app.serve(slots=256)
 """
 
 
+def show_progress():
+    """Prints a dot, because the runner stops a script that prints nothing for long."""
+    print(".", end="", flush=True)
+
+
 class Million:
     """Is mixed with cluster.Session, once for each number of rows."""
 
@@ -63,7 +68,9 @@ class Million:
         count = 0
         while count < goal:
             scene.until(f"more than {count} are {field}", lambda: read() > count)
-            count = read()
+            before, count = count, read()
+            if count * 10 // goal > before * 10 // goal:
+                show_progress()
 
     def test_a_million_rows_become_tasks_once_and_come_back(self):
         self.spark.range(self.rows, numPartitions=8).selectExpr(
@@ -85,6 +92,7 @@ class Million:
         times.append(time.monotonic())
         self.load("million/rows").write.parquet(f"{self.home}/out")
         times.append(time.monotonic())
+        show_progress()
         peaks.update(broker=cluster.peak(self.broker.pid),
                      driver=cluster.peak(self.spark.sparkContext._gateway.proc.pid))
         over.set()
