@@ -134,6 +134,10 @@ main (int argc, char **argv)
         if (stint_client_lock (self.client, &lock, true) != STINT_OK)
             continue;
         s_work (&self, &lock);
-        stint_client_unlock (self.client, &lock);
+        //  A client whose release has timed out may still hold the lock, and would get the
+        //  same token again
+        do
+            stint_client_unlock (self.client, &lock);
+        while (lock.token);
     }
 }
