@@ -104,7 +104,6 @@ same ()
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}/TIME/g' -e '/ runs next at /s/, in .*//' \
         -e 's/\b[0-9]+ (d [0-9]+ h|h [0-9]+ min|min [0-9]+ s)\b/SPAN/g' \
         -e '/^stint: (group "[a-z]*" waits|no task of this map runs now): /,+1d' \
-        -e '/^group "[a-z]*" waits: no worker serves the group/d' \
         -e '/^TIME warning broker\.stalled /d' \
         -e 's/\b[0-9]+(\.[0-9]+)? (us|ms|s|min|h|B|[kKM]i?B)\b/SPAN/g' \
         -e 's/\b([0-9a-f]{2}:){3}[0-9a-f]{2}\b/PRINT/g' \
@@ -147,9 +146,16 @@ sleep_until ()
     provide sleep "until $1; do /bin/sleep 0.05; done 2> /dev/null"
 }
 
-have_workers ()
+list_workers ()
 {
-    [ "$(command stint --json worker list 2> /dev/null | grep -c '"groups"')" -ge "$workers" ]
+    command stint --json worker list 2> /dev/null | grep -oE '"worker":[0-9]+'
+}
+
+#  Succeeds if the broker has a worker that is not in $workers, and adds it.
+has_new_worker ()
+{
+    local new
+    new=$(list_workers | grep -vxF "$workers") && workers+=$'\n'$new
 }
 
 #  Runs a line of a page, sets $exit_status, and waits for a server or worker that it starts:
@@ -171,7 +177,8 @@ enter ()
         'stint-broker &' | 'stint-broker '[2\>]*) await_from $! 'the broker answers' answers ;;
         'stint-web &') await_from $! 'stint-web answers' curl -sfo /dev/null "http://$STINT_WEB_LISTEN/readyz" ;;
         *' --max '*) ;;  # a pool has no worker until there are tasks
-        stint-worker*) workers=$((workers + 1)); await_from $! "$line is ready" have_workers ;;
+        stint-worker* | 'python3 -m stint '* | 'python3 -m stint.functions '*)
+            await_from $! "$line is ready" has_new_worker ;;
     esac
 }
 
@@ -202,7 +209,7 @@ begin_session ()
 {
     export STINT_BROKER=ipc://$XDG_RUNTIME_DIR/stint/broker.sock
     [ "$page" != README.md ] || unset STINT_BROKER  # it shows that this is the default
-    workers=0
+    workers=''
     hash -r
     rm -rf "$HOME" "$XDG_RUNTIME_DIR"
     mkdir -p "$HOME/here" "$HOME/bin"
