@@ -62,6 +62,18 @@ test("a wrong declaration is refused at once, and names its schedule", () => {
     assert.throws(() => app.schedule("one", "@hourly", plain), /has a schedule one already/);
 });
 
+scenario("a closed pipe stops neither the check nor the schedules", async () => {
+    for (const flags of [["--apply"], ["--check", "--apply"]]) {
+        const group = makeGroup();
+        const names = [`${group}-one`, `${group}-two`];
+        const code = names.map((name) => `app.schedule("${name}", "@yearly", digest);`).join("");
+        const command = startCommand([writeApp(group, BASE + code), ...flags]);
+        command.stdout.destroy();
+        assert.deepEqual([await command.ended, command.text], [0, ""]);
+        assert.deepEqual(Object.keys(await listSchedules(group)).sort(), names);
+    }
+});
+
 scenario("--apply makes the declared schedules equal to the code, and keeps the others", async () => {
     const [group, other] = [makeGroup(), makeGroup()];
     const names = ["same", "line", "zone", "missed", "args", "terms", "gone"];

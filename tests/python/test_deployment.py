@@ -1,6 +1,7 @@
 """What python -m stint does before a deployment: --check, and --apply for declared schedules."""
 #  SPDX-License-Identifier: MPL-2.0
 import os
+import subprocess
 import sys
 import unittest
 
@@ -58,6 +59,18 @@ class Apply(Releases):
             "schedule gone: removed"])
         self.assertEqual({name: row["paused"] for name, row in self.schedules().items()},
                          {"manual": 0, "foreign": 0, "same": 0, "edited": 1})
+
+    def test_a_closed_pipe_stops_neither_the_check_nor_the_schedules(self):
+        module = self.declare("'one', '@yearly', mail", "'two', '@yearly', mail")
+        reader, writer = os.pipe()
+        os.close(reader)
+        self.addCleanup(os.close, writer)
+        for flags in ["--apply"], ["--check", "--apply"]:
+            done = subprocess.run([sys.executable, "-m", "stint", module, *flags], cwd=self.home,
+                                  stdout=writer, stderr=subprocess.PIPE, timeout=scene.TIMEOUT)
+            self.assertEqual((done.returncode, done.stderr), (0, b""))
+            self.assertEqual(sorted(self.schedules()), ["one", "two"])
+            self.tearDown()
 
     def test_another_group_keeps_its_declared_schedules(self):
         self.command(self.declare("'daily', '@daily', mail"), "--apply")

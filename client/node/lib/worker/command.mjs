@@ -129,6 +129,10 @@ function watchParent() {
 //  Does what --check and --apply ask for, and returns whether that has succeeded. A plain worker
 //  does not load their modules.
 async function deploy({ url, name, check, apply, appliesFirst, endpoint, keyFile }) {
+    //  The work goes on when the reader of the output has left, as head does
+    process.stdout.on("error", (error) => {
+        if (error.code !== "EPIPE") throw error;
+    });
     const handler = await loadApp(url, name);
     const { Client } = await import("../client/client.mjs");
     let client;

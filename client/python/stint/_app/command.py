@@ -129,6 +129,15 @@ def _load(module_name: str, name: str) -> Life:
                 Source([app.group], app._endpoint, app._key_file, find_bulks(app.handler)))
 
 
+def _print_line(line: str) -> None:
+    """Discards the output once its reader has left, as head does, so that the work goes on."""
+    try:
+        print(line, flush=True)
+    except BrokenPipeError:
+        with open(os.devnull, "wb") as null:
+            os.dup2(null.fileno(), sys.stdout.fileno())
+
+
 def _deploy(options: Mapping[str, Any]) -> None:
     """Does --check, and then --apply."""
     from .._client.client import Client
@@ -149,12 +158,13 @@ def _deploy(options: Mapping[str, Any]) -> None:
     with client:
         if options["check"]:
             check = Check(app, client)
-            print(*check.report(), sep="\n", flush=True)
+            for line in check.report():
+                _print_line(line)
             if not check.has_passed:
                 raise Error("this code cannot serve all that is queued: keep the old functions and"
                             " versions, or cancel those tasks and remove those schedules")
         for line in apply(app, client, not options["reload"]) if options["apply"] else ():
-            print(line, flush=True)
+            _print_line(line)
 
 
 def _split_target(text: str) -> tuple[str, str]:
