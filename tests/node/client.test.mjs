@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
+import { createServer } from "node:net";
 import { after } from "node:test";
 import { inspect } from "node:util";
 
@@ -201,23 +201,6 @@ scenario("a push ends in time behind others that have more of it", async () => {
     await assert.rejects(away.push("a", "b", { timeout: 300 }), TimedOut);
     await away.close();
     assert.ok((await ends).every(({ reason }) => reason instanceof Refused));
-});
-
-scenario("a client that has sent no request keeps its connection", async () => {
-    let [connections, heartbeats] = [0, 0];
-    const relay = createServer((near) => {
-        connections++;
-        const far = connect(endpoint.slice("ipc://".length));
-        far.on("data", (chunk) => (heartbeats += chunk.includes("STP\x01\x41")));
-        for (const [from, to] of [[near, far], [far, near]]) from.on("error", () => {}).pipe(to);
-    });
-    await client.ping();
-    await once(relay.listen(`${endpoint.slice("ipc://".length)}.relay`).unref(), "listening");
-    const idle = new Client(`${endpoint}.relay`);
-    await until("the broker answers the client", () => heartbeats > 2 || connections > 1);
-    await idle.close();
-    relay.close();
-    assert.equal(connections, 1);
 });
 
 scenario("a server that is no broker is named", async () => {

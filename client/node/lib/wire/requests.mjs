@@ -22,7 +22,6 @@ export class Requests extends Peer {
     #closed = false;
     #ticked = 0;
     #capabilities; //  Of the connected broker; undefined: not asked
-    #hasWritten = false; //  On this connection
 
     constructor(...settings) {
         super(...settings);
@@ -32,27 +31,17 @@ export class Requests extends Peer {
     //  The broker sends heartbeats only after it has received a whole message, which takes a
     //  while when it is large. So a small one goes first; its answer does not matter.
     begin() {
-        [this.#capabilities, this.#hasWritten] = [undefined, false];
-        if (Array.from(this.#asked.values()).some(({ frames }) => frames.length > 1)) this.#ping();
+        this.#capabilities = undefined;
+        if (Array.from(this.#asked.values()).some(({ frames }) => frames.length > 1))
+            this.send(QUERY, { r: 0, o: "ping" });
         for (const request of this.#asked.values()) this.#send(request);
         for (const watch of this.#watches.values()) watch.r = this.#numbers++;
         this.#collect();
     }
 
-    //  The broker answers BYE if the first message of a connection is a heartbeat.
     remind() {
         if (this.#watches.size) this.#collect();
-        else if (this.#hasWritten) super.remind();
-        else this.#ping();
-    }
-
-    #ping() {
-        this.send(QUERY, { r: 0, o: "ping" });
-    }
-
-    write(frames) {
-        this.#hasWritten = true;
-        return super.write(frames);
+        else super.remind();
     }
 
     renew() {
