@@ -179,14 +179,17 @@ scenario("all calls end in time, and say whether they were sent", async () => {
         await away.ping();
     };
     await assert.rejects(findUser, ({ stack }) => stack.includes("async findUser"));
-    const task = await client.push("nobody", "x");
-    await assert.rejects(client.wait(task, { timeout: 200 }),
+    //  The shared client has been idle since the restart, so it may be reconnecting just now
+    const near = new Client();
+    const task = await near.push("nobody", "x");
+    await assert.rejects(near.wait(task, { timeout: 200 }),
         { name: "TimedOut", sent: true, message: `task ${task} has not ended in time` });
     const busy = { name: "TimedOut", message: "the lock busy has not become free in time" };
-    await client.lock("busy", () =>
-        assert.rejects(client.lock("busy", async () => {}, { timeout: 200 }), busy));
-    const aborted = client.wait(task, { signal: AbortSignal.abort() });
+    await near.lock("busy", () =>
+        assert.rejects(near.lock("busy", async () => {}, { timeout: 200 }), busy));
+    const aborted = near.wait(task, { signal: AbortSignal.abort() });
     await assert.rejects(aborted, { name: "AbortError" });
+    await near.close();
     const push = away.push("a", "b", { timeout: "1h" });
     const waiting = assert.rejects(push, /client (is|was) closed/);
     await away.close();
