@@ -9,6 +9,7 @@ import { inspect } from "node:util";
 
 import { block, endpoint, scenario, startBroker, startNode, stint, stop, timesOut, until,
     withImpatientBroker } from "./scene.mjs";
+import { Requests } from "../../client/node/lib/wire/requests.mjs";
 import { Client, Failed, Refused, TimedOut } from "../../client/node/stint.mjs";
 
 startBroker();
@@ -204,6 +205,19 @@ scenario("a push ends in time behind others that have more of it", async () => {
     await assert.rejects(away.push("a", "b", { timeout: 300 }), TimedOut);
     await away.close();
     assert.ok((await ends).every(({ reason }) => reason instanceof Refused));
+});
+
+scenario("an unused client does not pause when the broker answers its heartbeat with BYE", async (t) => {
+    await client.ping();
+    const unused = new Requests();
+    t.after(() => unused.close());
+    clearInterval(unused.clock); //  Without it, a pause never ends
+    const { mock: begin } = t.mock.method(unused, "begin");
+    for (const count of [1, 2, 3]) {
+        await until(`the client has connection ${count}`, () => begin.callCount() === count);
+        assert.doesNotMatch(unused.explain(), /stopping/);
+        unused.remind();
+    }
 });
 
 scenario("a server that is no broker is named", async () => {

@@ -54,6 +54,7 @@ export class Peer {
     #state = PAUSED;
     #socket;
     #curve;
+    #first; //  The command of the first message on this connection
     #leader; //  The endpoint that a standby has named
     #learned; //  The last leader that is not on the list; it is tried after the others
     #last; //  The broker that has served last
@@ -131,7 +132,7 @@ export class Peer {
 
     #connect(now) {
         [this.#heard, this.#sent, this.#began] = [now, now, now];
-        [this.#state, this.#leader] = [CONNECTING, undefined];
+        [this.#state, this.#leader, this.#first] = [CONNECTING, undefined, undefined];
         let key;
         try { //  The key is read each time, because it may have been replaced
             key = this.keyFile && readKey(this.keyFile, this.endpoint);
@@ -225,6 +226,7 @@ export class Peer {
     write(frames) {
         if (!this.ready) return false;
         const socket = this.#socket;
+        this.#first ??= frames[0][4];
         socket.cork();
         frames.forEach((body, at) => {
             const more = at < frames.length - 1 ? MORE : 0;
@@ -267,9 +269,18 @@ export class Peer {
         [this.#failed, this.#standby] = [0, ""];
         if (this.#timeouts.size > 0) this.#timeouts.clear();
         if (fields.u) [this.beat, this.patience] = [fields.u, fields.u * fields.y];
-        if (command === BYE || fields.e === "stopping") this.#fail(fields.m || "it is stopping");
+        if (command === BYE && this.#first === HEARTBEAT) this.#reopen();
+        else if (command === BYE || fields.e === "stopping") this.#fail(fields.m || "it is stopping");
         else if (command !== HEARTBEAT) this.hear(command, fields, frames);
         else if (fields.u) this.#greet();
+    }
+
+    //  The broker answers BYE to the heartbeat of a client that has sent no request, which is no failure.
+    //  A ping instead would count against the connections of the key. The connection is not kept,
+    //  because the broker does not tell such a client that its key was replaced.
+    #reopen() {
+        this.#state = RENEWING;
+        this.#fail("");
     }
 
     #learn(leader) {
