@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { Socket, connect, createServer } from "node:net";
 import { after } from "node:test";
 import { inspect } from "node:util";
 
@@ -218,6 +218,28 @@ scenario("an unused client does not pause when the broker answers its heartbeat 
         assert.doesNotMatch(unused.explain(), /stopping/);
         unused.remind();
     }
+});
+
+scenario("an unused client stays closed when the BYE for its heartbeat arrives later", async (t) => {
+    await client.ping();
+    const path = endpoint.slice("ipc://".length);
+    //  The broker would drop its answer if it saw the end of the connection
+    const relay = createServer({ allowHalfOpen: true }, (near) => {
+        const far = connect(path);
+        near.on("error", () => {}).pipe(far, { end: false }).pipe(near);
+        t.after(() => [near, far].forEach((socket) => socket.destroy()));
+    });
+    t.after(() => relay.close());
+    await once(relay.listen(`${path}.relay`), "listening");
+    const unused = new Requests(`${endpoint}.relay`);
+    clearInterval(unused.clock);
+    await until("the client is connected", () => unused.ready);
+    unused.remind();
+    t.mock.method(Socket.prototype, "setTimeout", () => {}); //  A closed client waits only a second
+    unused.close();
+    await until("the broker has answered", () => unused.known > 0);
+    assert.equal(unused.ready, false);
+    unused.close();
 });
 
 scenario("a server that is no broker is named", async () => {

@@ -269,7 +269,7 @@ export class Peer {
         [this.#failed, this.#standby] = [0, ""];
         if (this.#timeouts.size > 0) this.#timeouts.clear();
         if (fields.u) [this.beat, this.patience] = [fields.u, fields.u * fields.y];
-        if (command === BYE && this.#first === HEARTBEAT) this.#reopen();
+        if (command === BYE && this.ready && this.#first === HEARTBEAT) this.#reopen();
         else if (command === BYE || fields.e === "stopping") this.#fail(fields.m || "it is stopping");
         else if (command !== HEARTBEAT) this.hear(command, fields, frames);
         else if (fields.u) this.#greet();
