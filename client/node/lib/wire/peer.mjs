@@ -98,24 +98,25 @@ export class Peer {
     tick() {
         const now = monotonic();
         const late = now - this.#ticked > 5 * TICK;
-        if (late) this.#heard += now - this.#ticked;
+        const exposed = this.#isExposed();
+        //  The broker's time-out runs on, so an exposed peer only waits until it has read again
+        if (late && !exposed) this.#heard += now - this.#ticked;
+        const read = late && exposed ? this.#ticked : now;
         this.#ticked = now;
         if (this.#state === PAUSED && now >= this.#again) this.#connect(now);
         const several = this.brokers.length > 1 || this.#learned;
         const other = !this.ready && several; //  It may answer sooner
         const timeouts = this.#timeouts.get(this.endpoint) ?? 0;
         const patience = Math.min(other ? CONNECT_MS * 2 ** timeouts : Infinity, this.patience);
-        const exposed = this.#isExposed();
         const early = exposed && this.patience > 2 * this.beat ? this.beat : 0;
-        if (now > this.#heard + patience - early) {
+        if (read > this.#heard + patience - early) {
             if (other && this.#socket && !this.#socket.destroyed)
                 this.#timeouts.set(this.endpoint, timeouts + 1);
             if (exposed) this.#state = RENEWING;
             this.#fail("it is silent");
         }
         if (this.#socket?.connecting && now > this.#heard + CONNECT_MAX_MS) this.#fail("it is silent");
-        const answers = exposed && this.#heard > this.#sent + this.beat / 4;
-        if (answers || now > this.#sent + this.beat) this.remind();
+        if (now > this.#sent + this.beat) this.remind();
         return !late;
     }
 
@@ -153,6 +154,7 @@ export class Peer {
             try {
                 const refused = `it refuses the ${this.#curve ? "key" : "connection"}`;
                 if (!feeder.feed(chunk)) this.#fail(refused);
+                else if (this.#heard > this.#sent + this.beat / 4 && this.#isExposed()) this.remind();
             } catch (error) { //  It may have been an answer: a new connection asks again
                 this.log?.warn(show(`stint: ${this.endpoint}: ${error.message}`));
                 this.#fail(error.message);
