@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/time.h>
 
-#define CONTEXTS 8  //  Number of contexts
+#define CONTEXTS 8  //  Least number of contexts
 #define ROUNDS 50  //  Pairs of sockets in each; closed ones count until a thread frees them
 #define FRAMES 200  //  Frames of each message
 
@@ -92,11 +92,14 @@ s_use_context (void)
 }
 
 //  While the timer runs, signals interrupt some of the calls. Unless the calls are repeated
-//  after EINTR, some of them fail in every run.
+//  after EINTR, some of them fail in every run. A fast machine needs more contexts for as
+//  many signals.
 
 Test (socket, no_call_minds_a_signal)
 {
-    for (int count = 0; count < CONTEXTS; count++)
+    for (int count = 0; count < CONTEXTS || s_signals <= CONTEXTS * ROUNDS; count++) {
+        cr_assert (count < 1000 * CONTEXTS, "only %d signals have arrived",
+                   (int) s_signals);
         s_use_context ();
-    cr_assert (s_signals > CONTEXTS * ROUNDS);
+    }
 }
