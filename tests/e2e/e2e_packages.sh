@@ -21,8 +21,10 @@ mkdir -p "$share/later"
 #  Build and check
 
 export DEB_BUILD_OPTIONS=noautodbgsym DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1
-OBJECTS=$([ "${FULL:-}" = yes ] || echo "$bin") .packages/build.sh "$share" > "$home/build.log" 2>&1 ||
-    fail 'the packages cannot be built'
+OBJECTS=$([ "${FULL:-}" = yes ] || echo "$bin") begin build .packages/build.sh "$share"
+#  The runner ends a silent script, and a busy machine compiles for longer than it waits.
+tail -F --pid="$last" "$share/build.log" 2> /dev/null
+reap "$last" || fail 'the packages cannot be built'
 count=$(find "$share" -maxdepth 1 -name '*.deb' | wc -l)
 lintian --allow-root --fail-on error,warning "$share"/*.changes > "$home/lintian.log" 2>&1 ||
     fail 'lintian has found faults'
@@ -74,6 +76,7 @@ if [ "${FULL:-}" = yes ]; then
     disk=$PWD/.build/debian/$(cksum <<< "$needed" | cut -d ' ' -f 1)
     find .build/debian -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} + 2> /dev/null
     if [ ! -d "$disk" ]; then
+        echo 'installing a new Debian 12'
         rm -rf "$disk.new"
         mkdir -p "${disk%/*}"
         #  It can be made again at any time, so dpkg need not wait for the disk.
@@ -107,6 +110,7 @@ ExecStart=/bin/bash /stint/packages_inside.sh /stint
 StandardOutput=file:/stint/output
 StandardError=inherit
 END
+echo 'booting the machine'
 timeout -k 10 $((4 * TEST_TIMEOUT)) systemd-nspawn --quiet --register=no --keep-unit --directory="$mounted/root" \
     --private-network --bind="$share:/stint" --boot systemd.unit=stint-test.service \
     > "$home/boot.log" 2>&1 < /dev/null
