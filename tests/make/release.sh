@@ -34,6 +34,21 @@ is_unchanged ()
     [[ $(git rev-parse HEAD) = "$commit" && -z $(git status --porcelain) ]]
 }
 
+#  Runs make in a session of its own, with the caller's niceness. With autogroups, processor time is
+#  divided among sessions, and nice only ranks the processes of one: see sched(7).
+make_apart ()
+{
+    # shellcheck disable=SC2016
+    env --default-signal=INT,QUIT setsid sh -c '
+        [ ! -w /proc/self/autogroup ] || nice > /proc/self/autogroup
+        exec make "$@"' sh "$@" &
+    trap 'kill -- -$!; exit 1' INT TERM HUP
+    wait $!
+    local code=$?
+    trap - INT TERM HUP
+    return $code
+}
+
 #  Runs the parts that have not passed, one after the other: run_series PART...
 run_series ()
 {
@@ -46,7 +61,7 @@ run_series ()
             continue
         fi
         echo "        make $part > $results/$name.log"
-        if make "${words[@]}" > "$results/$name.log" 2>&1 < /dev/null; then
+        if make_apart "${words[@]}" > "$results/$name.log" 2>&1 < /dev/null; then
             is_unchanged || { echo "release-check: the sources changed during make $name"; exit 1; }
             touch "$results/$name.passed"
             echo "ok      $name: $((SECONDS - began)) s"

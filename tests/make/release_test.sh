@@ -56,7 +56,7 @@ mkfifo ../meeting
 echo "timeout $TEST_TIMEOUT cat ../meeting" > ../proof.sh
 echo "timeout $TEST_TIMEOUT tee ../meeting" > ../test-platforms.sh
 for part in proof lint check test-platforms test-clients; do
-    echo "nice > ../$part.nice" >> "../$part.sh"
+    echo "nice > ../$part.nice; cut -d ' ' -f 6 /proc/self/stat >> ../sessions" >> "../$part.sh"
 done
 touch new
 commit
@@ -64,5 +64,16 @@ checks 0 'release-check: ok'
 [ "$ran" = "$all" ] || fail "on a new commit, it runs only: $ran"
 niceness=$(cat ../{lint,check,proof,test-platforms,test-clients}.nice | xargs)
 [ "$niceness" = "19 19 $(nice) $(nice) $(nice)" ] || fail "the parts have the niceness $niceness"
+[ "$(sort -u ../sessions | wc -l)" = 5 ] || fail "parts share a session: $(xargs < ../sessions)"
+
+#  Ctrl-C reaches only the process group of release.sh, and must end the parts too.
+rm ../*.sh
+echo 'echo $$ > ../part.pid; exec sleep 1h' > ../proof.sh
+touch newer
+commit
+begin release env --default-signal=INT setsid tests/make/release.sh
+await 'a part starts' test -s ../part.pid
+kill -INT -- "-$last"
+await 'the part ends' test ! -e "/proc/$(< ../part.pid)/cwd"
 
 echo 'failed parts run again, and passed ones only on another commit'
